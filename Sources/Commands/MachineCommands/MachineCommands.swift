@@ -5,6 +5,7 @@ package enum MachineCommands {
   /// In the order of `tern --help`.
   package static let all: [any ParsableCommand.Type] = [
     InitCommand.self, JoinCommand.self, UpgradeCommand.self, DrainCommand.self, UndrainCommand.self,
+    RebootCommand.self, ShutdownCommand.self,
     BackupCommand.self, RecoverCommand.self,
     ResetCommand.self, DoctorCommand.self, SettingsCommand.self, AddonCommand.self, MoveCommand.self,
     AdoptCommand.self,

@@ -31,7 +31,7 @@ package struct NodeFencingController: Reconciler {
     guard var node = cache.get(Node.self, key) else { return plan }
     if let taint = node.fencingTaint { return Self.restore(node, from: taint, in: cache) }
     // When half are unreachable, the cause is likelier in the network, and the rest may not bear the load.
-    guard let promise = node.fencingPromise, node.isOutOfContact,
+    guard let promise = node.fencingPromise, node.isOutOfContact, !node.isInClusterShutdown,
       cache.count(Self.unreachable, "") * 2 < cache.count(Node.self),
       !node.spec.taints.contains(where: { $0.key == FencingKey.taint })
     else {

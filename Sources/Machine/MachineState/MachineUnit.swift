@@ -27,6 +27,16 @@ package enum MachineUnit {
     try await Program("systemctl").run(["stop", MachineLayout.unit], timeout: stopTimeout)
   }
 
+  /// Whether systemd says that it does not start at the next boot.
+  package static func isDisabled() async -> Bool {
+    do throws(Program.Failure) {
+      try await Program("systemctl").run(["is-enabled", "--quiet", MachineLayout.unit], timeout: .seconds(3))
+      return false
+    } catch {
+      return error.exitCode == 1
+    }
+  }
+
   /// Throws if systemd does not say, as on a machine that is overloaded.
   package static func isActive() async throws -> Bool {
     do throws(Program.Failure) {

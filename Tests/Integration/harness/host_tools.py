@@ -3,7 +3,8 @@
 Usage: host_tools.py TOOL ARGUMENT...
 
 systemctl starts the real units of packaging/systemd with their user, capabilities, environment files and
-command line. It applies neither their sandbox nor their restart policy.
+command line. It applies neither their sandbox nor their restart policy. `reboot` and `poweroff` only leave word for
+powered_cluster.py, and fail on the hosts of other clusters.
 """
 
 import fcntl
@@ -27,6 +28,7 @@ PACKAGES = {
     "iproute2": "ip",
     "iptables": "iptables",
     "nftables": "nft",
+    "wireguard-tools": "wg",
 }
 # Debian's, but for the OOM score, which root may not lower where the tests run in a container.
 CONTAINERD_CONFIGURATION = """version = 2
@@ -166,6 +168,11 @@ def systemctl(*words: str) -> None:
     """`kill --signal=KILL` is a crash, and returns when the process is gone."""
     flags = {word for word in words if word.startswith("-")}
     verb, *names = (word for word in words if word not in flags)
+    if verb in ("reboot", "poweroff"):
+        if not os.path.exists("/run/powered"):
+            sys.exit(f"Call to {verb} failed: Operation not supported")
+        (HOSTS / socket.gethostname() / verb).touch()
+        return
     units = [Unit(name) for name in names]
     if verb in ("is-active", "is-enabled"):
         states = [unit.send(0) if verb == "is-active" else unit.link.is_symlink() for unit in units]

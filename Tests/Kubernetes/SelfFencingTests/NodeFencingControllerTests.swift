@@ -32,6 +32,12 @@ import Testing
     }
   }
 
+  @Test func `a node that has gone off with the cluster is not fenced`() throws {
+    let node = try #require(update(lost.with { $0.metadata.annotations[PowerKey.shutdown] = "1" }))
+
+    #expect(node.spec.taints.isEmpty && node.annotations[FencingKey.request] == nil)
+  }
+
   @Test func `its own taint goes after a boot, once pods and attachments are gone`() throws {
     var node = try #require(update(lost))
     #expect(update(node) == nil)

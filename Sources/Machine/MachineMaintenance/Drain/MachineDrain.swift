@@ -17,6 +17,8 @@ package struct MachineDrain {
   private let machine: Machine
   private let name: String
   private let timeout: Duration
+  /// Set by a command of which the drain is one step, and which holds the `MaintenanceLock`: what to do after a timeout.
+  var enclosingRemedy: String?
 
   /// `machine` runs the command, and is also its target unless there is a `name`.
   package init(of name: String?, on machine: Machine, timeout: Duration) {
@@ -37,7 +39,8 @@ package struct MachineDrain {
       report.warnings = found.objections
       try check(report.warnings, isForced: isForced, state: "Nothing was changed.")
       let deadline = DrainDeadline(
-        after: timeout, remedy: "Run the command again to go on, or `tern undrain \(name)` to go back.")
+        after: timeout,
+        remedy: enclosingRemedy ?? "Run the command again to go on, or `tern undrain \(name)` to go back.")
       StandardError.print("Cordoning \(name)")
       try await node.mark(.draining)
       try await Task.sleep(for: Self.settlingTime)
@@ -101,13 +104,12 @@ package struct MachineDrain {
           guard let target = masters.first(where: { $0.name == name }) else {
             return try await body(node, nil)
           }
+          let master = MasterDrain(machine: machine, target: target, store: store)
+          guard enclosingRemedy == nil else { return try await body(node, master) }
           // Otherwise two commands could each find that the quorum does not need their master.
           return try await MaintenanceLock.holding(
             as: "\(command) on \(machine.configuration.name)", in: store
-          ) {
-            _ in
-            try await body(node, MasterDrain(machine: machine, target: target, store: store))
-          }
+          ) { _ in try await body(node, master) }
         }
       }
     } catch let status as APIStatus {

@@ -54,9 +54,10 @@ struct NodeDrain {
   }
 
   /// Cordons the Node or, with nil, uncordons it.
-  func mark(_ state: DrainState?) async throws {
-    var patch: JSONValue = ["spec": ["unschedulable": true]]
-    if state == nil { patch = ["spec": ["unschedulable": false]] }
+  func mark(_ state: DrainState?) async throws { try await mark(state, isCordoned: state != nil) }
+
+  func mark(_ state: DrainState?, isCordoned: Bool) async throws {
+    var patch: JSONValue = ["spec": ["unschedulable": .bool(isCordoned)]]
     let value = state.map { JSONValue.string($0.rawValue) } ?? JSONValue.null
     patch.set("metadata", "annotations", DrainState.annotation, to: value)
     _ = try await client.raw("PATCH", path, body: patch.encoded(), contentType: PatchType.merge.rawValue)

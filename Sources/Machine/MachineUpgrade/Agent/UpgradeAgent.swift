@@ -6,7 +6,7 @@ package import MachineState
 internal import Timing
 
 /// A machine's part in `tern upgrade`: it keeps the `UpgradeAnnotations` on its Node, and restarts when that asks for it.
-/// At rest it only holds one watch.
+/// It also passes the Node to the `PowerAgent`. At rest it only holds one watch.
 package struct UpgradeAgent {
   private static let backoff = Backoff(initial: .milliseconds(200), maximum: .seconds(5))
 
@@ -14,6 +14,7 @@ package struct UpgradeAgent {
   private let version: String
   private let start = String(UInt64.random(in: 0...UInt64.max), radix: 16)
   private var program = InstalledProgram()
+  private var power: PowerAgent
   private var failures = 0
 
   /// Runs until the task is cancelled or it has called `restart`. `version` is what `tern --version` prints.
@@ -23,7 +24,6 @@ package struct UpgradeAgent {
     while !Task.isCancelled {
       do {
         if try await machine.withAPI({ try await agent.watch($0) }) {
-          machine.logger.notice("restarting, as `tern upgrade` has asked")
           return restart()
         }
       } catch {
@@ -37,7 +37,10 @@ package struct UpgradeAgent {
     }
   }
 
-  private init(machine: Machine, version: String) { (self.machine, self.version) = (machine, version) }
+  private init(machine: Machine, version: String) {
+    (self.machine, self.version) = (machine, version)
+    power = PowerAgent(machine: machine)
+  }
 
   /// Returns true if the machine is to restart, and false when the server has ended the watch.
   private mutating func watch(_ client: KubeClient) async throws -> Bool {
@@ -50,9 +53,13 @@ package struct UpgradeAgent {
     // An event may be old by now, and its request withdrawn, so it only prompts a read.
     while try await events.next() != nil {
       let installed = await program.version()
-      let report = UpgradeAnnotations(node: try await client.raw("GET", path).json())
-      switch report.reaction(running: version, installed: installed, start: start) {
-      case .restart: return true
+      let node = try await client.raw("GET", path).json()
+      // This comes first, so a response to a report request without it is that of an earlier release.
+      if try await power.follow(node, isProgramIntact: installed != nil, client) == .restart { return true }
+      switch UpgradeAnnotations(node: node).reaction(running: version, installed: installed, start: start) {
+      case .restart:
+        machine.logger.notice("restarting, as `tern upgrade` has asked")
+        return true
       case .patch(let patch):
         _ = try await client.raw("PATCH", path, body: patch.encoded(), contentType: PatchType.merge.rawValue)
       case nil: break

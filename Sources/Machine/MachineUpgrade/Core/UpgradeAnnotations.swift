@@ -23,13 +23,13 @@ package struct UpgradeAnnotations: Sendable, Equatable {
   /// It is new each time that `tern machine` starts.
   package var start: String?
   /// The last `reportRequest` that the machine has seen. It shows that the rest is current.
-  var reportResponse: String?
+  package var reportResponse: String?
 
   // MARK: - What an administrator writes
 
   var reportRequest: String?
   /// The `start` that is to end. `tern upgrade` removes it when the machine is back.
-  var restartRequest: String?
+  package var restartRequest: String?
 
   init() {}
 

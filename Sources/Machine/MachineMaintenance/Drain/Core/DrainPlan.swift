@@ -41,7 +41,7 @@ struct DrainPlan {
   var quorumObjection: String? { view?.objection(toStopping: name) }
 
   /// Only taints count. Resources, affinities and volumes are the scheduler's business.
-  private var podObjections: [String] {
+  var podObjections: [String] {
     let others = nodes.filter { $0.name != name && $0.isReady && !$0.spec.unschedulable }
     return podsToEvict.filter { !$0.isDeleting }.compactMap { pod -> String? in
       guard pod.controller != nil else { return "pod \(pod.key) has no controller, so nothing replaces it" }

@@ -1,0 +1,98 @@
+internal import EtcdClient
+internal import Host
+internal import HostNetworking
+internal import KubeClient
+internal import KubeObject
+internal import KubeTypes
+internal import MachineMembership
+internal import MachineState
+internal import MachineUpgrade
+
+/// The requests of a round of reboots to the API, the store and the masters' own servers.
+struct RebootCalls {
+  /// For balancers to find an API server that has started, and for proxies to find a node that has returned.
+  private static let settlingTime = Duration.seconds(3)
+  /// Between two report requests to a machine. A ticket is never much older.
+  private static let askingInterval = Duration.seconds(5)
+
+  /// The master that runs the round.
+  let machine: Machine
+  let client: KubeClient
+  let store: EtcdClient
+
+  var rounds: RoundStore { RoundStore(client: store) }
+
+  static func connect<Value>(from machine: Machine, _ body: (RebootCalls) async throws -> Value) async throws
+    -> Value
+  {
+    try await machine.withAPI { client in
+      try await machine.withStore { try await body(RebootCalls(machine: machine, client: client, store: $0)) }
+    }
+  }
+
+  func observe() async throws -> RebootFacts {
+    let masters = try await MembershipView.observe(from: machine)
+    return RebootFacts(nodes: try await client.machineNodes(), masters: masters)
+  }
+
+  /// Asks these machines for reports, and looks until `judge` finds no problem that may pass, or the time is up.
+  func survey(
+    _ names: [String], for limit: Duration, judge: (RebootFacts) -> [RebootFacts.Problem]
+  ) async throws -> (facts: RebootFacts, problems: [RebootFacts.Problem]) {
+    let deadline = ContinuousClock.now + limit
+    var (asked, nextRequest) = ([String](), ContinuousClock.now)
+    while true {
+      do {
+        if ContinuousClock.now >= nextRequest {
+          let request = String(UInt64.random(in: 0...UInt64.max), radix: 16)
+          asked = asked.suffix(2) + [request]
+          for name in names { try await ask(name, request) }
+          nextRequest = .now + Self.askingInterval
+        }
+        try await Task.sleep(for: .milliseconds(500))
+        var facts = try await observe()
+        facts.asked = Set(asked)
+        let problems = judge(facts)
+        if !problems.contains(where: \.mayPass) || ContinuousClock.now >= deadline {
+          return (facts, problems)
+        }
+      } catch {
+        guard ContinuousClock.now < deadline else {
+          throw CommandFailure("cannot use the API: \(error.explanation). See `tern doctor`.")
+        }
+        try await Task.sleep(for: .milliseconds(500))
+      }
+    }
+  }
+
+  private func ask(_ name: String, _ request: String) async throws {
+    do {
+      try await client.annotate(node: name, [UpgradeAnnotations.Key.reportRequest.rawValue: request])
+    } catch let status as APIStatus where status.isNotFound {
+      // The facts will show that it has no Node.
+    }
+  }
+
+  /// Brings a machine that works back to the use that it had before its drain.
+  func restore(_ entry: RebootRound.Entry, by deadline: DrainDeadline) async throws {
+    guard let use = entry.use else { return }
+    let name = entry.name
+    if entry.isMaster, !use.hasStoppedServers {
+      try await deadline.run("Starting the servers of \(name)") {
+        let settings = try await SettingsStore(store).update { present in
+          var next = try present ?? ClusterSettings.load(machine.layout)
+          next.endDrain(of: name)
+          return next
+        }
+        let view = try await MembershipView.observe(from: machine, settings: settings)
+        return [view.problem(of: name)].compactMap(\.self)
+      }
+    }
+    try await Task.sleep(for: Self.settlingTime)
+    try await deadline.run(use.isCordoned ? "Leaving \(name) cordoned, as it was" : "Uncordoning \(name)") {
+      try await NodeDrain(name: name, client: client)
+        .mark(use.drain.flatMap(DrainState.init(rawValue:)), isCordoned: use.isCordoned)
+      return []
+    }
+  }
+}

@@ -1,0 +1,25 @@
+internal import HostNetworking
+internal import KubeObject
+package import KubeTypes
+
+extension Node {
+  /// Nil if its machine has only run releases without `tern reboot`.
+  package var powerReport: PowerReport? { annotations[PowerKey.report].flatMap(PowerReport.init(_:)) }
+
+  package var powerRequest: PowerRequest? { annotations[PowerKey.request].flatMap(PowerRequest.init(_:)) }
+
+  /// Whether the Node's status is of that boot, and says that it is ready. A Node without a kubelet names no boot.
+  package func isReady(inBoot boot: String) -> Bool {
+    isReady && [boot, ""].contains(status.nodeInfo.bootID)
+  }
+
+  /// Whether waiting for a word from it is in vain.
+  package var isAbsent: Bool { isUnreachable || silence == .lost }
+
+  /// Whether it is to switch itself off in this turn, and still needs the API for that.
+  package func isStopping(last: Bool) -> Bool {
+    guard let request = powerRequest, case .powerOff(last, _) = request.action, let report = powerReport
+    else { return false }
+    return request.boot == report.boot && report.progress != .stopped && report.failure == nil && !isAbsent
+  }
+}

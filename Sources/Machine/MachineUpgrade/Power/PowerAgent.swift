@@ -1,0 +1,133 @@
+internal import Host
+internal import HostNetworking
+internal import KubeClient
+internal import KubeObject
+internal import KubeTypes
+internal import Logging
+internal import MachineState
+
+/// A machine's part in `tern reboot` and `tern shutdown`. It writes nothing to the disk, which may be full.
+struct PowerAgent {
+  enum Outcome { case goOn, restart }
+
+  /// With less, a member cannot begin a segment of its log, and the runtime may fail to start containers.
+  private static let minimumFreeBytes = 128 << 20
+  /// For a command on this machine to print its result, and for the other masters to see that all have stopped.
+  private static let lastPause = Duration.seconds(2)
+  /// Between the polls of a master that waits for the other machines.
+  private static let pause = Duration.milliseconds(500)
+  /// A master waits no longer for the others once the API has failed for this long.
+  private static let apiPatience = Duration.seconds(10)
+
+  private let machine: Machine
+  /// Nil if the kernel does not tell the boot's ID.
+  private var state: PowerState?
+  /// Unlike the uptime, this clock runs on while the machine is suspended.
+  private let origin = ContinuousClock.now
+
+  init(machine: Machine) {
+    self.machine = machine
+    state = MachinePower.bootID.map(PowerState.init(boot:))
+  }
+
+  /// Call it with each state of the machine's Node. Once the machine goes down, it ends only with its task.
+  mutating func follow(_ json: JSONValue, isProgramIntact: Bool, _ client: KubeClient) async throws -> Outcome
+  {
+    let (node, time) = (Node(json), ContinuousClock.now - origin)
+    if let action = state?.accept(node.powerRequest, at: time) {
+      return try await carryOut(action, client)
+    }
+    if let request = UpgradeAnnotations(node: json).reportRequest, request != state?.report.response {
+      let obstacle =
+        isProgramIntact ? await obstacle() : "`tern --version` fails there. Install the package again"
+      let ticket = String(UInt64.random(in: 0...UInt64.max), radix: 16)
+      state?.respond(to: request, ticket: ticket, obstacle: obstacle, at: time)
+    }
+    if let changes = state?.changes(to: node), !changes.isEmpty {
+      try await client.annotate(node: node.name, changes)
+    }
+    return .goOn
+  }
+
+  private func obstacle() async -> String? {
+    let layout = machine.layout
+    for directory in [layout.stateDirectory, layout.nodeDirectory] {
+      guard let free = Directories.freeBytes(in: directory), free < Self.minimumFreeBytes else { continue }
+      return
+        "its disk is full: \(directory) has \(free >> 20) MiB free. Make room for \(Self.minimumFreeBytes >> 20) MiB"
+    }
+    guard await MachineUnit.isDisabled() else { return nil }
+    return "\(MachineLayout.unit) would not start at its boot. Run `systemctl enable tern` there"
+  }
+
+  private mutating func carryOut(_ action: PowerRequest.Action, _ client: KubeClient) async throws -> Outcome
+  {
+    var client = client
+    (client.timeout, client.waitsToRetry) = (.seconds(3), false)
+    var power = MachinePower(logger: machine.logger)
+    await publish(client)
+    do {
+      switch action {
+      case .reboot:
+        machine.logger.notice("rebooting, as `tern reboot` has asked")
+        try await Task.sleep(for: Self.lastPause)
+        try await power.reboot()
+      case .powerOff(let goesLast, let seconds):
+        machine.logger.notice("switching this machine off, as `tern shutdown` has asked")
+        try await prepareForPowerOff(&power, goesLast: goesLast, within: .seconds(seconds), client)
+        try await power.powerOff()
+      }
+    } catch {
+      // systemd may stop this service before systemctl has returned.
+      try Task.checkCancellation()
+      machine.logger.error("this machine stays on: \(error.explanation)")
+      state?.report.progress = nil
+      state?.report.failure = error.explanation
+      await publish(client)
+      guard action != .reboot else { return .goOn }
+      await power.resume()
+      // A kubelet that has shut down starts no pod.
+      return .restart
+    }
+    while true { try await Task.sleep(for: .seconds(3600)) }
+  }
+
+  private mutating func prepareForPowerOff(
+    _ power: inout MachinePower, goesLast: Bool, within limit: Duration, _ client: KubeClient
+  ) async throws {
+    let start = ContinuousClock.now
+    let (middle, end) = (start + limit / 2, start + limit)
+    await power.withdrawPromise(until: middle)
+    // The nodes' volumes may need controllers that run on the masters.
+    if goesLast { try await waitForOthers(last: false, until: middle, client) }
+    try await power.stopPods(until: goesLast ? end : middle)
+    state?.report.progress = .stopped
+    await publish(client)
+    guard goesLast else { return }
+    try await waitForOthers(last: true, until: end, client)
+    try await Task.sleep(for: Self.lastPause)
+  }
+
+  private func waitForOthers(last: Bool, until deadline: ContinuousClock.Instant, _ client: KubeClient)
+    async throws
+  {
+    var lastResponse = ContinuousClock.now
+    while ContinuousClock.now < min(deadline, lastResponse + Self.apiPatience) {
+      if let nodes = try? await client.machineNodes() {
+        guard nodes.contains(where: { $0.name != machine.configuration.name && $0.isStopping(last: last) })
+        else { return }
+        lastResponse = .now
+      }
+      try await Task.sleep(for: Self.pause)
+    }
+  }
+
+  /// A request that was accepted is carried out also without the API.
+  private func publish(_ client: KubeClient) async {
+    do {
+      try await client.annotate(node: machine.configuration.name, [PowerKey.report: state?.report.text])
+    } catch {
+      machine.logger.warning("cannot report this machine's progress on its Node: \(error.explanation)")
+    }
+  }
+}

@@ -1,0 +1,62 @@
+import HostNetworking
+import KubeObject
+import KubeTypes
+import MachineUpgrade
+import Testing
+
+@testable import MachineMaintenance
+
+@Suite struct ShutdownPlanTests {
+  private var plan = ShutdownPlan(masters: ["m1"], reportRequest: "new")
+
+  init() { plan.observe([poweredNode("m1"), poweredNode("n1")]) }
+
+  private var states: [ShutdownReport.State] { plan.entries.map(\.state) }
+
+  private mutating func observe(_ progress: PowerReport.Progress?) {
+    plan.observe(
+      ["m1", "n1"].map { name in poweredNode(name) { ($0.ticket, $0.progress) = ("t2", progress) } })
+  }
+
+  @Test func `all Nodes are marked, and none is asked with an old ticket`() {
+    #expect(plan.announcements(holdsPods: true).map { $0.annotations[PowerKey.shutdown] } == ["b1", "b1"])
+    #expect(plan.announcements(holdsPods: false).allSatisfy { $0.annotations.count == 1 })
+    #expect(plan.awaitsResponses && plan.requests(last: false, seconds: 60) == [])
+  }
+
+  @Test mutating func `nodes go first, and it ends when all have stopped`() {
+    observe(nil)
+    let requests = [false, true].flatMap { plan.requests(last: $0, seconds: 60) }
+    #expect(requests.map(\.name) == ["n1", "m1"])
+    #expect(
+      requests.map { $0.annotations[PowerKey.request] } == [
+        "poweroff b1 t2 first 60", "poweroff b1 t2 last 60",
+      ])
+
+    observe(.stopping)
+    #expect(!plan.isFinished && plan.requests(last: true, seconds: 60) == [])
+    observe(.stopped)
+    #expect(plan.isFinished && states == [.stopped, .stopped])
+  }
+
+  @Test mutating func `a machine that stays on is not asked again`() {
+    observe(.stopped)
+
+    observe(nil)
+
+    #expect(plan.isFinished && states == [.failed, .failed] && plan.requests(last: false, seconds: 60) == [])
+  }
+
+  @Test mutating func `neither a lost machine nor an earlier release is waited for, and both are named`() {
+    let lost = poweredNode("m1").with { $0.metadata.labels[NodeSilence.label] = "lost" }
+    let old = poweredNode("n1").with { $0.metadata.annotations["tern.dev/report-response"] = "new" }
+
+    plan.observe([lost, old])
+    var report = ShutdownReport(machines: plan.entries)
+    report.conclude(isDryRun: false)
+
+    #expect(!plan.awaitsResponses && plan.isFinished && states == [.earlierRelease, .silent])
+    #expect(report.error?.contains("n1: it runs an earlier release") == true)
+    #expect(report.error?.contains("m1: it does not respond") == true)
+  }
+}

@@ -1,0 +1,89 @@
+import HostNetworking
+import KubeObject
+import KubeTypes
+import Testing
+
+@testable import MachineUpgrade
+
+private func node(_ annotations: [String: String], readyIn boot: String? = nil) -> Node {
+  var json: JSONValue = ["metadata": ["name": "a"]]
+  for (key, value) in annotations { json.set("metadata", "annotations", key, to: .string(value)) }
+  if let boot {
+    json.set("status", "conditions", to: [["type": "Ready", "status": "True"]])
+    json.set("status", "nodeInfo", "bootID", to: .string(boot))
+  }
+  return Node(json)
+}
+
+@Suite struct PowerStateTests {
+  private var state = PowerState(boot: "b1")
+
+  init() { state.respond(to: "r", ticket: "t", obstacle: nil, at: .seconds(100)) }
+
+  @Test mutating func `a request is accepted once`() {
+    let request = PowerRequest(.reboot, answering: state.report)
+
+    let actions = [state.accept(request, at: .seconds(160)), state.accept(request, at: .seconds(160))]
+
+    #expect(actions == [.reboot, nil] && state.report.progress == .rebooting)
+  }
+
+  @Test(arguments: [("reboot b0 t", 100), ("reboot b1 other", 100), ("poweroff b1 t last 60", 161)])
+  mutating func `a request of another boot, or with an unknown or old ticket, is void`(
+    text: String, time: Int
+  ) throws {
+    let action = state.accept(try #require(PowerRequest(text)), at: .seconds(time))
+
+    #expect(action == nil && state.report.progress == nil)
+  }
+
+  @Test mutating func `a second command's ticket does not void the first one's`() {
+    let request = PowerRequest(.powerOff(goesLast: true, seconds: 60), answering: state.report)
+    state.respond(to: "r2", ticket: "t2", obstacle: nil, at: .seconds(101))
+
+    let action = state.accept(PowerRequest(request.text), at: .seconds(102))
+
+    #expect(action == request.action && state.report.progress == .stopping)
+  }
+
+  @Test(arguments: ["", "reboot b1", "halt b1 t", "poweroff b1 t soon 5", "poweroff b1 t last 99999999999"])
+  func `a malformed request is none`(text: String) { #expect(PowerRequest(text) == nil) }
+
+  @Test func `the formats stay readable, and a report cannot steer a terminal`() {
+    let text =
+      #"{"boot":"b","response":"r","ticket":"t","progress":"stopped","failure":"a\u001b[2Jb","new":1}"#
+
+    let report = PowerReport(text)
+
+    #expect(report?.progress == .stopped && report?.ticket == "t" && report?.failure == "a[2Jb")
+    #expect(PowerReport(state.report.text) == state.report && PowerReport("{}") == nil)
+    #expect(PowerRequest("poweroff b t first 90")?.action == .powerOff(goesLast: false, seconds: 90))
+  }
+
+  @Test func `the mark of a shutdown goes only when the next boot is ready`() {
+    func removals(after boot: String, readyIn ready: String?) -> [String] {
+      let annotations = [
+        PowerKey.report: state.report.text, PowerKey.shutdown: boot, PowerKey.request: "reboot \(boot) t",
+      ]
+      return state.changes(to: node(annotations, readyIn: ready)).filter { $0.value == nil }.keys.sorted()
+    }
+
+    #expect(removals(after: "b1", readyIn: "b1") == [])
+    #expect(removals(after: "b0", readyIn: nil) == [PowerKey.request])
+    #expect(removals(after: "b0", readyIn: "b0") == [PowerKey.request])
+    #expect(removals(after: "b0", readyIn: "b1") == [PowerKey.request, PowerKey.shutdown])
+  }
+
+  @Test mutating func `masters wait for a machine until it has stopped, has failed or is lost`() {
+    func current() -> Node {
+      node([PowerKey.report: state.report.text, PowerKey.request: "poweroff b1 t first 60"])
+    }
+    #expect(current().isStopping(last: false) && !current().isStopping(last: true))
+    #expect(!current().with { $0.metadata.labels[NodeSilence.label] = "lost" }.isStopping(last: false))
+
+    state.report.progress = .stopped
+    #expect(!current().isStopping(last: false))
+    (state.report.progress, state.report.failure) = (nil, "refused")
+    #expect(!current().isStopping(last: false))
+  }
+}
