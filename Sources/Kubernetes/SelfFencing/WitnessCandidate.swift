@@ -23,7 +23,7 @@ package struct WitnessCandidate: Sendable {
       }
       let candidate = WitnessCandidate(
         witness: FencingPromise.Witness(name: node.name, address: address),
-        isMaster: node.labels[WellKnownKey.controlPlane] != nil)
+        isMaster: node.labels[WellKnownKey.controlPlane] != nil || node.isArbiter)
       let pair = "\(name) \(node.name)"
       found.append((SplitMix64.mixed(FNV1a.hash64(pair.utf8)), candidate))
     }

@@ -92,6 +92,9 @@ package struct MachineDrain {
   private func connect(as command: String, _ body: (NodeDrain, MasterDrain?) async throws -> DrainReport)
     async throws -> DrainReport
   {
+    guard !machine.isArbiter else {
+      throw CommandFailure("an arbiter has no rights over the cluster. Run \(command) on a master.")
+    }
     guard machine.isMaster || name == machine.configuration.name else {
       throw CommandFailure("a node has no rights over other machines. Run \(command) there or on a master.")
     }
@@ -189,7 +192,7 @@ package struct MachineDrain {
       return []
     }
     let warnings = [wait.warning].compactMap(\.self)
-    guard settings.endpoint == nil else { return warnings }
+    guard settings.endpoint == nil, !master.target.isArbiter else { return warnings }
     return warnings + [
       "kubeconfigs that name \(master.target.apiServer) need `--server \(successor.apiServer)` meanwhile"
     ]
