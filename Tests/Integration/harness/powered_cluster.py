@@ -27,7 +27,7 @@ FIRMWARE = f"""
 """
 START = """
     cd /etc/systemd/system/multi-user.target.wants
-    systemctl start containerd
+    if [ -L containerd.service ]; then systemctl start containerd; fi
     if [ -L tern.service ]; then systemctl start tern; fi
 """
 # In the order of the units. The first line is what tern-shutdown.service does.
@@ -43,8 +43,8 @@ RESTORE_ETC = "tar -C /etc -xpf ~/../etc.tar"
 class PoweredCluster(MachineCluster):
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
-        self.machines = self.masters + self.nodes
-        # What has happened, in order: ("reboot" or "poweroff", HOST) when asked, ("off" or "on", HOST) when done.
+        self.machines = self.masters + self.arbiters + self.nodes
+        # What has happened, in order: "reboot", "poweroff", "off" or "on", and the host.
         self.events: list[tuple[str, str]] = []
         # The hosts that do not return from a reboot.
         self.broken: set[str] = set()

@@ -10,6 +10,7 @@ from maintenance import (
     cordoned,
     deploy_application,
     follow_manual,
+    pods,
     states,
     tern,
     until,
@@ -37,12 +38,16 @@ REPAIR_DISK = """
 """
 
 
+def deploy_balanced_application(cluster):
+    deploy_application(cluster)
+    cluster.kubectl("""patch service/steady --patch '{"spec": {"type": "LoadBalancer"}}'""")
+    cluster.kubectl("wait service/steady --for=condition=tern.dev/AddressHeld --timeout=2m")
+
+
 @pytest.fixture(scope="module")
 def shared():
     with PoweredCluster(masters=3, nodes=2, init_flags=f"--load-balancer-pool {BALANCED[0]}") as cluster:
-        deploy_application(cluster)
-        cluster.kubectl("""patch service/steady --patch '{"spec": {"type": "LoadBalancer"}}'""")
-        cluster.kubectl("wait service/steady --for=condition=tern.dev/AddressHeld --timeout=2m")
+        deploy_balanced_application(cluster)
         yield cluster
 
 
@@ -235,3 +240,24 @@ def test_fewer_than_three_masters_are_rebooted_only_with_force(masters):
 
         wait_until_finished(small)
         assert (small.asked("reboot"), cordoned(small)) == (small.machines[::-1], [])
+
+
+def test_two_masters_and_an_arbiter_are_rebooted_and_switched_off():
+    flags = f"--pods-on-masters always --load-balancer-pool {BALANCED[0]}"
+    with PoweredCluster(masters=2, arbiter=True, init_flags=flags) as small:
+        deploy_balanced_application(small)
+
+        with serving(small):
+            tern(small, FIRST, "reboot --all")
+            wait_until_finished(small)
+
+        assert (sorted(small.asked("reboot")), cordoned(small)) == (sorted(small.machines), [])
+        before = pods(small)
+        assert set(states(tern(small, FIRST, "shutdown --yes")).values()) == {"stopped"}
+        small.wait_until_off(small.machines)
+        small.power_on("arbiter-1")
+        small.power_on(FIRST)
+        until(lambda: list(annotations(small, "tern.dev/shutdown")) == ["master-2"])
+        small.power_on("master-2")
+        wait_until_whole(small)
+        assert pods(small) == before

@@ -12,7 +12,7 @@ from powered_cluster import PoweredCluster
 pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(1200)]
 
 FIRST = "master-1"
-# The first pods note a graceful stop on their nodes. The last would leave its node as soon as that is not ready.
+# The first pods note a graceful stop. The last would leave its node as soon as that is not ready.
 IMPATIENT = """
 apiVersion: apps/v1
 kind: DaemonSet
@@ -25,7 +25,7 @@ spec:
       containers:
       - name: main
         image: localhost/tern-demo
-        command: [sh, -c, 'trap "sleep 1; echo >>/log/stopped; exit" TERM; while true; do sleep 1 & wait; done']
+        command: [sh, -c, 'trap "sleep 1; echo >>/log/stopped; exit" TERM; sleep 9999 & wait']
         volumeMounts: [{name: log, mountPath: /log}]
       volumes: [{name: log, hostPath: {path: /var/log}}]
 ---
@@ -184,7 +184,8 @@ def test_a_stored_request_is_void_after_a_minute_a_restart_or_a_boot(cluster):
     def request(host):
         tern(cluster, FIRST, "shutdown --dry-run")
         report = json.loads(annotations(cluster, "tern.dev/power-report")[host])
-        return f"annotate --overwrite node {host} 'tern.dev/power-request=poweroff {report['boot']} {report['ticket']} first 60'"
+        text = f"poweroff {report['boot']} {report['ticket']} first 60"
+        return f"annotate --overwrite node {host} 'tern.dev/power-request={text}'"
 
     expired, forgotten = request("node-1"), request("node-2")
     cluster.hosts.run(["node-2"], "systemctl restart tern")

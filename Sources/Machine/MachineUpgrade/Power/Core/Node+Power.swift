@@ -8,9 +8,9 @@ extension Node {
 
   package var powerRequest: PowerRequest? { annotations[PowerKey.request].flatMap(PowerRequest.init(_:)) }
 
-  /// Whether the Node's status is of that boot, and says that it is ready. A Node without a kubelet names no boot.
+  /// Whether the Node's status is of that boot, and says that it is ready.
   package func isReady(inBoot boot: String) -> Bool {
-    isReady && [boot, ""].contains(status.nodeInfo.bootID)
+    isReady && status.nodeInfo.bootID == boot
   }
 
   /// Whether waiting for a word from it is in vain.
