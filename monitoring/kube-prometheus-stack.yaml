@@ -34,8 +34,10 @@ prometheus:
       - job_name: kube-etcd
         kubernetes_sd_configs: [{role: node}]
         relabel_configs:
-          - source_labels: [__meta_kubernetes_node_labelpresent_node_role_kubernetes_io_control_plane]
-            regex: "true"
+          - source_labels:
+              - __meta_kubernetes_node_labelpresent_node_role_kubernetes_io_control_plane
+              - __meta_kubernetes_node_labelpresent_tern_dev_arbiter
+            regex: ".*true.*"
             action: keep
           - {source_labels: [__address__], regex: '(.+):\d+', target_label: __address__, replacement: '$1:2381'}
       - job_name: coredns
@@ -49,4 +51,5 @@ prometheus:
       - job_name: kube-proxy
         kubernetes_sd_configs: [{role: node}]
         relabel_configs:
+          - {source_labels: [__meta_kubernetes_node_labelpresent_tern_dev_arbiter], regex: "true", action: drop}
           - {source_labels: [__address__], regex: '(.+):\d+', target_label: __address__, replacement: '$1:10249'}

@@ -182,13 +182,33 @@ struct TokenCommand: AsyncParsableCommand {
     private func inviteArbiter(_ servers: [ServerAddress]?, until expiration: Timestamp) async throws
       -> JoinTokens.Invitation
     {
-      try await options.withClient { client, config in
+      if let master = try options.master() { try Self.warnOfObstacles(master) }
+      return try await options.withClient { client, config in
         let tokens = MasterTokens(client: client, config: config)
         try await tokens.checkAreAccepted()
-        try await tokens.checkMastersHaveOneVersion()
+        try await tokens.checkMachinesHaveOneVersion()
         return try await tokens.inviteArbiter(
           expiration: expiration, description: description, servers: servers)
       }
+    }
+
+    /// The join refuses too few masters and a second arbiter, but only after it has received the store's keys.
+    private static func warnOfObstacles(_ master: Machine) throws {
+      let settings = try ClusterSettings.load(master.layout)
+      if settings.controlPlane.count < 2 {
+        StandardError.print("warning: an arbiter needs two masters, so join the second one first.")
+      }
+      if let name = settings.arbiter?.name {
+        StandardError.print(
+          "warning: a cluster takes one arbiter, so this command only serves \(name) or a machine that replaces it.")
+      }
+      let encryption = try YAML.parse(SmallFile.read(master.layout.encryptionFile))
+      let rule = encryption.array(at: "resources").first { rule in
+        rule.strings(at: "resources").contains { ["secrets", "*.", "*.*"].contains($0) }
+      }
+      guard rule?.array(at: "providers").first.map({ $0["identity"] != nil }) ?? true else { return }
+      StandardError.print(
+        "warning: Secrets are not encrypted, so the arbiter's disk will have them in clear. See docs/secure/encryption.md.")
     }
 
     private func inviteMasters(_ servers: [ServerAddress]?, until expiration: Timestamp) async throws

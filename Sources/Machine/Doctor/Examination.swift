@@ -30,7 +30,7 @@ package enum Examination {
     if membership == .clone, await machine.lacksOriginal() {
       return [RecoveryFacts.cloneWithoutOriginal(record: machine.cloneFile)]
     }
-    if let finding = RecoveryFacts.finding(on: membership) { return [finding] }
+    if let finding = RecoveryFacts.finding(on: membership, isArbiter: machine.isArbiter) { return [finding] }
     return await findings + examineMember(machine, settings: settings, masters: survey)
   }
 

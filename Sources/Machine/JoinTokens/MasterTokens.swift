@@ -60,16 +60,14 @@ package struct MasterTokens: Sendable {
     }
   }
 
-  /// Throws while an upgrade of the masters is unfinished. An earlier release would take an arbiter for a master.
-  package func checkMastersHaveOneVersion() async throws {
-    let masters = try await client.raw(
-      "GET", RequestText.path(.nodes, namespace: ""),
-      query: ListOptions(labelSelector: WellKnownKey.controlPlane).query)
-    let reports = try masters.json().array(at: "items").map(UpgradeAnnotations.init)
+  /// Throws while an upgrade is unfinished. An earlier release would take an arbiter for a master with pods.
+  package func checkMachinesHaveOneVersion() async throws {
+    let nodes = try await client.raw("GET", RequestText.path(.nodes, namespace: ""))
+    let reports = try nodes.json().array(at: "items").map(UpgradeAnnotations.init)
     let versions = Set(reports.flatMap { [$0.running, $0.installed] }.compactMap(\.self)).sorted()
     guard versions.count > 1 else { return }
     throw CommandFailure(
-      "an arbiter needs masters of one version, but they have \(versions.joined(separator: " and ")). Install one "
+      "an arbiter needs machines of one version, but they have \(versions.joined(separator: " and ")). Install one "
         + "version on all of them, and run `tern upgrade` first.")
   }
 

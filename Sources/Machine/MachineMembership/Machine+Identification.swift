@@ -18,7 +18,10 @@ extension Machine {
       let list = try await client.memberList()
       let own = list.members.first { MemberTable.isSameSlot($0.id, list.header.memberID) }
       guard let own else { return nil }
-      return MemberProbe(.init(name: own.name, address: address), await MemberProbe.readState(client))
+      var probe = MemberProbe(.init(name: own.name, address: address), await MemberProbe.readState(client))
+      let settings = probe.content?.settings ?? (try? ClusterSettings.load(layout))
+      probe.master.isArbiter = settings?.arbiter?.name == own.name
+      return probe
     }.get()
   }
 

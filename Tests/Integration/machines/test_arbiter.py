@@ -133,6 +133,12 @@ def test_an_arbiter_is_refused_where_it_cannot_work():
         assert "kubectl delete node arbiter-1" in cluster.hosts.run([ARBITER], "tern reset --yes")
         assert [member["name"] for member in status(cluster)["members"]] == ["master-1"]
 
+        as_node = cluster.refusal(ARBITER, cluster.join_command())
+        assert "a machine that was an arbiter. Run `kubectl delete node arbiter-1`" in as_node
+        cluster.hosts.run([ARBITER], "tern reset --yes")
+        cluster.add_master(ARBITER)
+        assert "tern.dev/arbiter" not in json.dumps(cluster.get(f"node {ARBITER}"))
+
 
 @pytest.mark.slow
 def test_drains_an_upgrade_a_rotation_and_a_replacement_fail_no_request(tmp_path):

@@ -116,7 +116,7 @@ private func outnumber(_ running: Set<Int>, among voters: Set<Int>) -> Bool {
     func heir(_ states: Cluster.State...) -> String? {
       var view = Cluster(states: states + [.up]).view()
       view.settings.masters[2].isArbiter = true
-      return view.heirOfArbiter?.name
+      return view.heirsOfArbiter.first?.name
     }
 
     #expect(heir(.down, .up) == "b" && heir(.drained, .up) == "b")

@@ -1,3 +1,4 @@
+internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 
@@ -8,11 +9,11 @@ struct ZoneShares: Sendable {
     let zone: String?
     let milliCPU: Double
 
-    /// Fails for nodes that run no workloads: those that are not ready, and those of the control plane.
+    /// Fails for nodes that run no workloads: those that are not ready, those of the control plane, and an arbiter.
     init?(_ node: Node) {
       let labels = node.labels
       guard labels[WellKnownKey.controlPlane] == nil,
-        labels["node-role.kubernetes.io/master"] == nil,
+        labels["node-role.kubernetes.io/master"] == nil, !node.isArbiter,
         node.readyCondition?.status == .true
       else { return nil }
       zone = node.zone

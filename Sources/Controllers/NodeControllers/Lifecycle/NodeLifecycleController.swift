@@ -1,4 +1,5 @@
 internal import ControllerRuntime
+internal import HostNetworking
 internal import KubeClient
 internal import KubeHelpers
 internal import KubeObject
@@ -122,7 +123,8 @@ struct NodeLifecycleController: Reconciler {
     }
     record.statusHeartbeat = condition?.lastHeartbeatTime
     record.zone = node.zoneKey
-    record.isExcludedFromZone = node.labels["node.kubernetes.io/exclude-disruption"] != nil
+    // A ready arbiter is no place for evicted pods, so it must not hide that no other node is.
+    record.isExcludedFromZone = node.labels["node.kubernetes.io/exclude-disruption"] != nil || node.isArbiter
     if !record.isExcludedFromZone { zones.count(readiness, in: record.zone, times: 1) }
     store(record, of: node.name, at: context.uptime)
     // Unknown is what this controller writes, so it is no sign of life.

@@ -20,9 +20,9 @@ struct RecoveryFacts: Sendable {
   var copies: CopyComparison?
 
   /// The only finding of a machine that must not serve, because any other cure would lead astray.
-  static func finding(on membership: MembershipState) -> Finding? {
+  static func finding(on membership: MembershipState, isArbiter: Bool = false) -> Finding? {
     membership.problem.map {
-      Finding(.error, "membership", $0, remedy: membership.remedy, command: "tern reset --yes")
+      Finding(.error, "membership", $0, remedy: membership.remedy(asArbiter: isArbiter), command: "tern reset --yes")
     }
   }
 
@@ -90,6 +90,13 @@ struct RecoveryFacts: Sendable {
           + "`tern recover --snapshot`.")
     }
     let condition = isLost ? "Otherwise" : "If they are lost for good,"
+    // It lacks Kubernetes' keys, so a person has to carry its data to a master.
+    if let arbiter = survey.settings.arbiter?.name, (best.master ?? survey.own.name) == arbiter {
+      let step = best.master == nil ? "copy \(best.title) from" : "save its data with `tern recover` on"
+      return Cure(
+        remedy: "\(facts) \(condition) \(step) the arbiter \(arbiter), and give that file to "
+          + "`tern recover --snapshot` on a master. See docs/operate/arbiter.md.")
+    }
     if let master = best.master, master != survey.own.name {
       return Cure(remedy: "\(facts) \(condition) run `tern recover` on \(master).")
     }

@@ -32,7 +32,8 @@ package struct ArbiterExport: Sendable {
 
   package func run(isDryRun: Bool) async throws -> Report {
     guard geteuid() == 0 else { throw CommandFailure("`tern recover` needs root. Use sudo.", status: .usage) }
-    let path = "\(machine.layout.nodeDirectory)/recovery-\(CurrentTime.forFileName()).db"
+    // `tern reset` keeps such a file there.
+    let path = "\(machine.layout.stateDirectory)/recovery-\(CurrentTime.forFileName()).db"
     guard !isDryRun else { return Report(snapshot: path) }
     guard let report = try await save(to: path) else {
       throw CommandFailure("this arbiter has no data of the cluster. Run `tern doctor` on a master.")

@@ -31,12 +31,13 @@ package enum MembershipState: Equatable, Sendable {
     }
   }
 
-  package var remedy: String {
-    let join = "Then join it with the command that `tern token create --master` prints on a master."
+  package func remedy(asArbiter isArbiter: Bool) -> String {
+    let (flag, copy) = isArbiter ? ("--arbiter", "snapshot") : ("--master", "backup")
+    let join = "Then join it with the command that `tern token create \(flag)` prints on a master."
     return switch self {
     case .member: ""
     case .superseded:
-      "Run `tern reset`, which first saves a backup of this master's data, with any writes that the cluster "
+      "Run `tern reset`, which first saves a \(copy) of this machine's data, with any writes that the cluster "
         + "lacks. " + join
     case .removed: "Run `tern reset`. " + join
     case .clone:

@@ -98,12 +98,12 @@ package struct MembershipView: Sendable {
     masters.filter { $0.name != name && problem(of: $0.name) == nil }
   }
 
-  /// The ready voter to which an arbiter that leads hands over. It is slow, and no API server is beside it.
-  package var heirOfArbiter: Member? {
+  /// The voters to which an arbiter that leads may hand over, the best first.
+  package var heirsOfArbiter: [Member] {
     let ready = voters.filter { voter in
       voter.isReady && voter.responds && settings.controlPlane.contains { $0.name == voter.name }
     }
-    return ready.first { !drained.contains($0.name) } ?? ready.first
+    return ready.filter { !drained.contains($0.name) } + ready.filter { drained.contains($0.name) }
   }
 
   /// Whether the store and the API go on while this master is off, for however long.

@@ -37,9 +37,10 @@ struct ArbiterUpkeep: Sendable {
         guard status.leader == status.header.memberID else { continue }
         // A master that is silent must not delay this for long. One that is slow gets the next attempt.
         let view = try await MembershipView.observe(from: machine, .store, timeout: Self.interval * 2)
-        guard let heir = view.heirOfArbiter else { continue }
-        try await own.moveLeader(to: heir.id)
-        machine.logger.notice("handed the store's leadership to \(heir.name)")
+        for heir in view.heirsOfArbiter where (try? await own.moveLeader(to: heir.id)) != nil {
+          machine.logger.notice("handed the store's leadership to \(heir.name)")
+          break
+        }
       }
     }
   }

@@ -99,7 +99,8 @@ struct MemberAdmission: Sendable {
       }
       return .refuse(
         "the master \(live.label) is running, so this machine cannot take its place. Stop it for good, or join "
-          + "with a --name and --node-ip of this machine's own, and without --replace.")
+          + "with a --name and --node-ip of this machine's own, and without --replace."
+          + (own.isArbiter ? " That needs `tern reset` and a new token." : ""))
     }
     if let dead = predecessors.first { return removal(of: dead, "this machine takes its place") }
     // A master that has lost its disk is a learner too, but the leader looks after that one.

@@ -313,6 +313,19 @@ struct SetupRunner {
     }
     // If this fails, the service does it later.
     if !machine.isMaster { try? await machine.learnServers() }
+    try await checkKindOfNode()
+  }
+
+  /// A kubelet keeps the labels and taints of a Node that exists, and may not delete it.
+  private func checkKindOfNode() async throws {
+    let name = machine.configuration.name
+    let path = RequestText.path(.nodes, namespace: "", name: name)
+    guard let found = try? await machine.withAPI({ try await $0.raw("GET", path).json() }),
+      Node(found).isArbiter != machine.isArbiter
+    else { return }
+    throw CommandFailure(
+      "the cluster still has a Node \(name), of a machine that was \(machine.isArbiter ? "no" : "an") arbiter. Run "
+        + "`kubectl delete node \(name)` on a master, and then this command again.")
   }
 
   private mutating func confirmMembership() async throws {

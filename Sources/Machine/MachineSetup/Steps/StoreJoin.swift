@@ -2,6 +2,7 @@ internal import EtcdAPI
 internal import EtcdClient
 internal import FoundationEssentials
 internal import Host
+internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -142,9 +143,12 @@ struct StoreJoin {
     let own = admission.own
     let path = RequestText.path(.nodes, namespace: "", name: own.name)
     let found = try? await machine.withAPI(on: masters) { try await $0.raw("GET", path).json() }
-    guard let node = found.map({ Node($0) }), node.isReady,
-      !node.status.addresses.contains(where: { $0.address == own.address.text })
-    else { return }
+    guard let node = found.map({ Node($0) }) else { return }
+    guard node.isReady, !node.status.addresses.contains(where: { $0.address == own.address.text }) else {
+      // An arbiter cannot delete its Node when it leaves, and a kubelet would keep that label and taint.
+      if node.isArbiter, machine.isMaster { await machine.deleteNode(own.name, through: masters) }
+      return
+    }
     throw Refusal(
       reason:
         "the cluster has a ready node named \(own.name). Choose another name with --name, or delete that Node."

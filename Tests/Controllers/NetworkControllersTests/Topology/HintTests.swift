@@ -56,6 +56,14 @@ import Testing
       ])
   }
 
+  @Test func `an arbiter, which has no zone and no CPU, does not end proportional hints`() throws {
+    let arbiter = node("c", cpu: 0).with { $0.metadata.labels = ["tern.dev/arbiter": "true"] }
+
+    let loop = loop(try proportional(), nodes: [node("b"), arbiter], podsOn: "aaaaaabb")
+
+    #expect(zones(loop) == "bbaaaabb")
+  }
+
   @Test(arguments: [
     ("a", 4, "Insufficient number of endpoints (1 endpoints, 2 zones)"),
     ("aab", 4, "without exceeding overload threshold (3 endpoints, 2 zones)"),

@@ -18,7 +18,7 @@ struct RecoveryCheck {
   /// Why it must not begin, in whole sentences.
   var refusal: String? {
     if survey.membership == .clone, let problem = survey.membership.problem {
-      return "\(problem). \(survey.membership.remedy)"
+      return "\(problem). \(survey.membership.remedy(asArbiter: false))"
     }
     if let (name, _) = survey.successor {
       return "the cluster has already been recovered, and runs on \(name). `tern doctor` says how to join it."

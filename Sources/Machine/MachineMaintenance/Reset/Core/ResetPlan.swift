@@ -89,12 +89,14 @@ struct ResetPlan: Equatable, Sendable {
         "This is the last master, so the reset destroys the cluster \(cluster), with its objects and keys. "
           + "`tern backup save FILE` saves them.")
     case .masterWithoutQuorum(let name, let problem):
+      let recovery = facts.isArbiter ? "saves the data for a new master" : "keeps the cluster"
       needForce(
         "this master cannot leave its cluster, whose store does not respond: \(problem). The quorum may need "
-          + "`systemctl start tern`, also here. If the other masters are lost, `tern recover` keeps the cluster",
+          + "`systemctl start tern`, also here. If the other masters are lost, `tern recover` \(recovery)",
         options)
       warnings.append(
-        "If the other masters are lost, this one has the last copy of the data, and `tern recover` goes on from it."
+        "If the other masters are lost, this one has the last copy of the data, and `tern recover` "
+          + (facts.isArbiter ? "saves it." : "goes on from it.")
       )
       remains.append(Self.remainingMember(name))
     case .unmanagedMaster(let name):
