@@ -101,6 +101,10 @@ struct NodeIsolation {
     if let key = reservedAnnotations.first(where: { new.annotations[$0] != old.annotations[$0] }) {
       return "modify the annotation \(key)"
     }
+    // It switches the machine off. The machine removes it when it has booted again.
+    if let request = new.annotations[PowerKey.request], request != old.annotations[PowerKey.request] {
+      return "set the annotation \(PowerKey.request)"
+    }
     // Upgrades, the doctor and the rotation of the CAs leave out a Node with this label.
     if let value = new.labels[WellKnownKey.simulated], value != old.labels[WellKnownKey.simulated] {
       return "set the label \(WellKnownKey.simulated)"

@@ -1,6 +1,7 @@
 import ArgumentParser
 import CBuildInfo
 import CommandSupport
+import MachineMaintenance
 import MachineService
 import MachineState
 
@@ -20,8 +21,10 @@ struct MachineCommand: AsyncParsableCommand {
   @OptionGroup var log: LoggingOptions
 
   func run() async throws {
+    let machine = try OwnerFiles.machine(logger: log.logger(name: "machine"))
+    let completion = Task { await RebootCompletion.run(on: machine) }
+    defer { completion.cancel() }
     try await MachineProcess.run(
-      OwnerFiles.machine(logger: log.logger(name: "machine")),
-      version: TernVersion.text(commit: String(cString: tern_build_commit())))
+      machine, version: TernVersion.text(commit: String(cString: tern_build_commit())))
   }
 }

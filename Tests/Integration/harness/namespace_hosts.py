@@ -258,7 +258,8 @@ class Hosts:
     def create(self, name: str, all_hosts: contextlib.ExitStack) -> None:
         stack = self.lifetimes[name] = all_hosts.enter_context(contextlib.ExitStack())
         directory = self.directory / name
-        directory.mkdir()
+        # A host that boots again has its disk already.
+        directory.mkdir(exist_ok=True)
         enter, mounts = self.create_cgroups(name, stack)
         namespaces = (
             "--net --mount --propagation private --uts --ipc --pid --cgroup --kill-child --mount-proc"

@@ -32,6 +32,8 @@ struct NodeLifecycleController: Reconciler {
     var leaseSeconds: Int?
     /// The rate limit has let the node through, so a failed write is repeated without waiting again.
     var isAdmitted = false
+    /// Since when this process has seen it `isInClusterShutdown`.
+    var awaitedSince: Duration?
     var owesRegisteredEvent = false
     var owesNotReadyEvent = false
   }
@@ -122,6 +124,7 @@ struct NodeLifecycleController: Reconciler {
       record.readinessSince = context.uptime
     }
     record.statusHeartbeat = condition?.lastHeartbeatTime
+    record.awaitedSince = node.isInClusterShutdown ? record.awaitedSince ?? context.uptime : nil
     record.zone = node.zoneKey
     // A ready arbiter is no place for evicted pods, so it must not hide that no other node is.
     record.isExcludedFromZone = node.labels["node.kubernetes.io/exclude-disruption"] != nil || node.isArbiter
@@ -197,7 +200,18 @@ struct NodeLifecycleController: Reconciler {
     let hasOtherTaints = taints != node.spec.taints
     if hasOtherTaints { updated.spec.taints = taints }
     let hasOtherLabels = updated.updateBetaLabels()
-    if hasOtherTaints || hasOtherLabels { plan.send(.update(updated), ignoring: { $0.code == 404 }) }
+    let remainingWait = record.awaitedSince.map { $0 + PowerKey.returnTime - context.uptime }
+    let isOverdue = remainingWait.map { $0 <= .zero } ?? false
+    if isOverdue {
+      updated.metadata.annotations[PowerKey.shutdown] = nil
+      plan.log(
+        .warning, "node \(key.name) has not booted since the cluster's shutdown, so its pods wait no longer")
+    } else if let remainingWait {
+      plan.requeue(after: remainingWait)
+    }
+    if hasOtherTaints || hasOtherLabels || isOverdue {
+      plan.send(.update(updated), ignoring: { $0.code == 404 })
+    }
     return plan
   }
 
@@ -330,7 +344,9 @@ struct NodeLifecycleController: Reconciler {
   private mutating func isEvicting(
     _ node: Node, _ record: Record, _ plan: inout ReconcilePlan<Step>, at uptime: Duration
   ) -> Bool {
-    guard record.readiness.isUnhealthy, !zones.suspendsEviction else { return false }
+    guard record.readiness.isUnhealthy, !zones.suspendsEviction, !node.isInClusterShutdown else {
+      return false
+    }
     if node.spec.taints.contains(where: ConditionTaints.isEvicting) { return true }
 
     // Nodes come back one by one after a general fault, and the last ones must get their chance.

@@ -87,7 +87,9 @@ struct LostNodeEvictionController: Reconciler {
 
   /// Without the taint, the scheduler could send the replacements back.
   private static func isLost(_ node: Node) -> Bool {
-    guard node.annotations[Neighborhood.watchedAnnotation] != "false" else { return false }
+    guard node.annotations[Neighborhood.watchedAnnotation] != "false", !node.isInClusterShutdown else {
+      return false
+    }
     return node.silence == .lost && node.spec.taints.contains { $0.key == ConditionTaints.unreachable }
   }
 

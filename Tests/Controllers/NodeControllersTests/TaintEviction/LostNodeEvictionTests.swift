@@ -75,6 +75,21 @@ import Testing
     #expect(fleet.evictedPods == ["former", "web"])
   }
 
+  @Test func `after a shutdown of the cluster, pods wait 15 minutes for their node`() throws {
+    try add("web")
+    try fleet.addPod("impatient", on: "n0", tolerationSeconds: 0)
+    try fleet.cluster.patch(Node.self, "n0", "metadata: {annotations: {tern.dev/shutdown: a}}")
+
+    try label("lost", for: 0)
+    try fleet.post("Ready", "False", on: "n0")
+    try fleet.advance(890)
+    #expect(fleet.evictedPods == [] && fleet.evictingNodes == [])
+    try fleet.advance(60)
+
+    #expect(fleet.evictedPods == ["impatient", "web"])
+    #expect(fleet.cluster.get(Node.self, "n0")?.annotations["tern.dev/shutdown"] == nil)
+  }
+
   @Test(arguments: ["ReadWriteOnce", "ReadWriteMany"])
   func `a volume for one node holds its pod back`(mode: String) throws {
     try fleet.cluster.apply(
