@@ -200,7 +200,8 @@ struct TokenCommand: AsyncParsableCommand {
       }
       if let name = settings.arbiter?.name {
         StandardError.print(
-          "warning: a cluster takes one arbiter, so this command only serves \(name) or a machine that replaces it.")
+          "warning: a cluster takes one arbiter, so this command only serves \(name) or a machine that replaces it."
+        )
       }
       let encryption = try YAML.parse(SmallFile.read(master.layout.encryptionFile))
       let rule = encryption.array(at: "resources").first { rule in
@@ -208,7 +209,8 @@ struct TokenCommand: AsyncParsableCommand {
       }
       guard rule?.array(at: "providers").first.map({ $0["identity"] != nil }) ?? true else { return }
       StandardError.print(
-        "warning: Secrets are not encrypted, so the arbiter's disk will have them in clear. See docs/secure/encryption.md.")
+        "warning: Secrets are not encrypted, so the arbiter's disk will have them in clear. See docs/secure/encryption.md."
+      )
     }
 
     private func inviteMasters(_ servers: [ServerAddress]?, until expiration: Timestamp) async throws

@@ -34,7 +34,8 @@ package enum Exclusion {
     let membership = await state(of: machine, timeout: startTimeout)
     record(membership, on: machine)
     guard let problem = membership.problem else { return }
-    throw CommandFailure("\(problem). \(membership.remedy(asArbiter: machine.isArbiter))", status: .configuration)
+    throw CommandFailure(
+      "\(problem). \(membership.remedy(asArbiter: machine.isArbiter))", status: .configuration)
   }
 
   /// Calls `stop` when this machine must stop its roles.

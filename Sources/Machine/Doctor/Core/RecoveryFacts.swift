@@ -22,7 +22,9 @@ struct RecoveryFacts: Sendable {
   /// The only finding of a machine that must not serve, because any other cure would lead astray.
   static func finding(on membership: MembershipState, isArbiter: Bool = false) -> Finding? {
     membership.problem.map {
-      Finding(.error, "membership", $0, remedy: membership.remedy(asArbiter: isArbiter), command: "tern reset --yes")
+      Finding(
+        .error, "membership", $0, remedy: membership.remedy(asArbiter: isArbiter), command: "tern reset --yes"
+      )
     }
   }
 

@@ -180,6 +180,7 @@ let phraseTable = """
   an update of the rules of NetworkPolicies has not ended after
   and an arbiter
   and every write to the API waits for one
+  and give that file to
   and has another UUID or machine ID
   and is kept
   and keeps trying
@@ -229,6 +230,7 @@ let phraseTable = """
   cannot create the namespace
   cannot delete an old snapshot
   cannot delete stale conntrack entries so some clients may get no response
+  cannot end a round of tern reboot if there is one and will try again
   cannot fetch an issuer's keys
   cannot find out which Services nft refuses and will try again
   cannot find the address of
@@ -275,6 +277,7 @@ let phraseTable = """
   cannot renew a token will retry
   cannot renew the Lease and keeps trying
   cannot renew this master's certificates
+  cannot report this machine's progress on its Node
   cannot report this machine's version on its Node and will try again
   cannot reset connections so clients wait for their own timeouts
   cannot reset connections so servers wait for their own timeouts
@@ -403,6 +406,7 @@ let phraseTable = """
   has no quorum
   has none
   has none of a known age
+  has not booted since the cluster's shutdown so its pods wait no longer
   has registered
   has stopped a member
   has stopped sending heartbeats and is marked as unreachable
@@ -585,6 +589,7 @@ let phraseTable = """
   quarantined corrupt data this member will recover from its peers with a new member ID Delete the
   ready but silent to other nodes and so avoided
   ready to serve client requests
+  rebooting as tern reboot has asked
   receiving snapshot
   refuses writes
   registered the plugin
@@ -614,6 +619,7 @@ let phraseTable = """
   run tern recover on
   running without device plugins
   s after it has lost the API and all of
+  save its data with tern recover on
   scheduled snapshot failed will retry
   scheduling pods
   see its message above It has its earlier ones until you correct that and run systemctl restart tern
@@ -657,6 +663,7 @@ let phraseTable = """
   stored a new certificate in
   swap is on and a server that is swapped out misses its heartbeats
   swapoff -a
+  switching this machine off as tern shutdown has asked
   switching to the new formats in order to remove a member that is down
   systemctl edit tern systemctl restart tern
   systemctl enable --now tern
@@ -673,6 +680,7 @@ let phraseTable = """
   tern node has ended answering until it is back for up to
   tern recover
   tern recover --snapshot
+  tern recover --snapshot on a master See docs/operate/arbiter.md
   tern recover --yes
   tern reset --yes
   tern settings takes either with --address or --endpoint
@@ -694,6 +702,7 @@ let phraseTable = """
   the Node is stored without the address
   the Pod is stored without the pod IP
   the active archiver cannot upload so another takes over
+  the arbiter
   the archiver corrects that within a minute unless it is stuck
   the backup's cluster is running at
   the backup's objects could not be checked
@@ -737,6 +746,7 @@ let phraseTable = """
   the pod network is left to another plugin
   the pod's claims have more than
   the pod's volumes to be unmounted
+  the pods are left to systemd
   the pods have stopped
   the pods' bridge
   the ports of
@@ -755,16 +765,20 @@ let phraseTable = """
   the store lacks writes of timeline
   the store no longer has the history that leads on from revision
   the store responds again
+  the time is up so the machine goes off although pods still run
   the volume provisioner will retry a request
   the watch cache of
   the watch has ended and will be resumed
+  the watchdog may reboot this machine before it is off
   then finds the data intact delete the file named damage in
   there is no upstream server so only the cluster's names exist
   they differ
   this data directory is new and an earlier one may have voted rejoining with a new member ID
   this kubelet does not notify systemd's watchdog remove WatchdogSec from its unit
   this machine is a clone and its original does not respond
+  this machine is back from tern reboot
   this machine lacks its address
+  this machine stays on
   this machine's clock is
   this machine's node is not ready
   this master

@@ -187,6 +187,16 @@ struct NodeFailureTests {
     #expect(fleet.evictedPods == ["p1"])
   }
 
+  @Test func nothingIsEvictedWhileOnlyAnArbiterIsReady() throws {
+    let fleet = try NodeFleet(nodes: 3, tolerationSeconds: 0)
+    try fleet.cluster.patch(Node.self, "n2", "metadata: {labels: {tern.dev/arbiter: 'true'}}")
+
+    for node in ["n0", "n1"] { try fleet.post("Ready", "False", on: node) }
+    try fleet.advance(60)
+
+    #expect(fleet.evictingNodes == [])
+  }
+
   @Test func aRunningEvictionIsCalledOffWhenMostNodesFallSilent() throws {
     let fleet = try NodeFleet(nodes: 3, tolerationSeconds: 30)
     fleet.silent = ["n0"]
