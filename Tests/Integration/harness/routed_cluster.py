@@ -57,6 +57,7 @@ class RoutedCluster(MachineCluster):
     ) -> None:
         self.masters = [name for name in addresses if name.startswith("master-")]
         self.nodes = [name for name in addresses if name.startswith("node-")]
+        self.arbiters = [name for name in addresses if name.startswith("arbiter-")]
         self.init_flags, self.report = init_flags, {}
         self.hosts = Hosts(addresses, families)
 
