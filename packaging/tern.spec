@@ -18,6 +18,7 @@ Requires(pre): /usr/sbin/useradd
 Requires(preun): findutils
 Recommends: busybox, ca-certificates, containernetworking-plugins, curl, iproute, iptables, nftables
 Recommends: (containerd or containerd.io or cri-o)
+Suggests: wireguard-tools
 
 %description
 Tern is a replicated store that serves the etcd v3 API, and a Kubernetes API

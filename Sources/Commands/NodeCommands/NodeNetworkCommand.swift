@@ -13,8 +13,9 @@ struct NodeNetworkCommand: AsyncParsableCommand {
     discussion: """
       It writes the CNI configuration for the Node's pod CIDRs, keeps routes to the other nodes' pod CIDRs, and \
       masquerades pod traffic that leaves the cluster. Nodes on other links are reached through VXLAN, on UDP port \
-      8472 by default. Unless the mode is external, it enforces NetworkPolicies, and pings up to four other nodes to \
-      report their loss. It needs root, ip, bridge and nft. \
+      8472 by default. While the cluster encrypts pod traffic, all nodes are reached through WireGuard instead, on UDP \
+      port 8473. Unless the mode is external, it enforces NetworkPolicies, and pings up to four other nodes to \
+      report their loss. It needs root, ip, bridge and nft, and for WireGuard wg. \
       What it has set up stays in place when it stops, but LoadBalancer addresses expire after a minute. \
       It has a health port only with --secure-port.
       """)
@@ -44,14 +45,24 @@ struct NodeNetworkCommand: AsyncParsableCommand {
   @Option(help: VXLANPort.help)
   var vxlanPort: VXLANPort?
 
-  @Flag(help: "Remove the routes, tunnels, addresses, nftables tables and CNI configuration, and exit.")
+  @Option(
+    help: ArgumentHelp("Directory for the node's WireGuard key and its peers.", valueName: "dir"),
+    completion: .directory)
+  var wireguardDir = "/var/lib/tern-node/wireguard"
+
+  @Flag(help: "Remove the routes, tunnels, key, addresses, nftables tables and CNI configuration, and exit.")
   var cleanup = false
 
   @OptionGroup(title: "Connection") var connection: ConnectionOptions
   @OptionGroup(title: "Health, metrics and log") var serving: ServingOptions
 
+  var configurator: NetworkConfigurator {
+    NetworkConfigurator(
+      cniDirectory: cniConfDir, pluginDirectory: cniBinDir, wireGuardDirectory: wireguardDir)
+  }
+
   func run() async throws {
-    let configurator = NetworkConfigurator(cniDirectory: cniConfDir, pluginDirectory: cniBinDir)
+    let configurator = configurator
     let enforcer = PolicyEnforcer(stateDirectory: cniCacheDir)
     do {
       if cleanup || networkMode == .external { try await enforcer.removeAll() }

@@ -9,6 +9,7 @@ import KubeClient
 import KubeObject
 import Logging
 import NodeCredentials
+import NodeNetwork
 import NodeSupervisor
 
 /// The flags of `tern node` for a node that runs containers.
@@ -214,9 +215,21 @@ struct RealNodeOptions: ParsableArguments {
     }
     if plan.components.contains(.kubelet) { await install(registries, logger) }
     await NodePreparation.prepare(&plan, logger: logger)
+    try await Self.guardPods(of: plan)
     try await BlockingThread.run { [plan, runDir] in
       var supervisor = NodeSupervisor(plan, runDirectory: runDir, logger: logger)
       try supervisor.run()
+    }
+  }
+
+  /// The kubelet may start pods before the node network's first pass.
+  private static func guardPods(of plan: NodePlan) async throws {
+    // An invalid command line is reported when the node network starts.
+    guard plan.components.contains(.nodeNetwork),
+      let network = try? NodeNetworkCommand.parse(Array(plan.arguments(of: .nodeNetwork).dropFirst()))
+    else { return }
+    do { try await network.configurator.prepareForPods() } catch {
+      throw CommandFailure("no pod is started, because its traffic could leave in clear: \(error)")
     }
   }
 

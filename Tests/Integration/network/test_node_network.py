@@ -55,6 +55,11 @@ def run(*command, **options):
     return result.stdout.strip()
 
 
+def directories(node):
+    """The defaults are those of this machine, which may be a node itself."""
+    return f"--cni-conf-dir={node.cni}", f"--wireguard-dir={node.cni}-wireguard"
+
+
 class Host:
     """An echo server, by default in a network namespace of its own."""
 
@@ -158,7 +163,7 @@ class Network:
         metadata = {"name": node.name, "annotations": provided}
         self.plane.api.done("POST", "/api/v1/nodes", {"metadata": metadata, "spec": spec})
         self.set_ready(node.name, "True")
-        node.agent = self.start(node, "node-network", f"--cni-conf-dir={node.cni}")
+        node.agent = self.start(node, "node-network", *directories(node))
         # Nothing listens at the first upstream server.
         node.dns = self.start(node, "dns", f"--upstream={HUB}:5301,{HUB}:5300")
         return node
@@ -411,14 +416,14 @@ def test_the_loss_of_the_control_plane_removes_nothing_but_cleanup_does(network)
     assert node.agent.process.wait(30) == 0
     assert lifetimes(node)[0] <= 65
     node.ip("address replace 192.0.2.200/32 dev eth0 metric 1116 valid_lft 40 preferred_lft 40")
-    agent = network.start(node, "node-network", f"--cni-conf-dir={node.cni}")
+    agent = network.start(node, "node-network", *directories(node))
     eventually(lambda: "cannot watch" in agent.log_tail(), 90, "it has started again")
     eventually(lambda: lifetimes(node)[0] > 40, 30, "the address is renewed")
 
     assert one.ask(two.address) == f"pod-2 {one.address}"
     assert one.dig(node.address, "+short", "kubernetes.default.svc.cluster.local")
 
-    node.run(tern_binary(), "node-network", "--cleanup", f"--cni-conf-dir={node.cni}")
+    node.run(tern_binary(), "node-network", "--cleanup", *directories(node))
     assert routes(node) == "" and node.run("nft", "list", "tables") == ""
     assert "192.0.2.200" not in node.run("ip", "address") and not list(node.cni.glob("*.conflist"))
 

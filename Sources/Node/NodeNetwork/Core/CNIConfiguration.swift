@@ -13,9 +13,13 @@ enum CNIConfiguration {
   /// the tunnel's from their own node.
   static func mtu(onLink link: Int, podRanges: [CIDR], hasTunnel: Bool, present: JSONValue?) -> Int {
     let reduced = link - (podRanges.map { Overlay.overhead($0.address.family) }.max() ?? 0)
-    let earlier = present?.array(at: "plugins").first { $0.string(at: "type") == "bridge" }?["mtu"]?.int
-    if let earlier, earlier == link || earlier == reduced { return earlier }
+    let usual = [link, reduced, link - EncryptedTunnel.overheads.v4, link - EncryptedTunnel.overheads.v6]
+    if let earlier = mtu(in: present), usual.contains(earlier) { return earlier }
     return hasTunnel ? reduced : link
+  }
+
+  static func mtu(in configuration: JSONValue?) -> Int? {
+    configuration?.array(at: "plugins").first { $0.string(at: "type") == "bridge" }?["mtu"]?.int
   }
 
   /// The plugins that add-ons have chained in `present`, such as a service mesh's, keep their places.

@@ -2,6 +2,7 @@ internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 internal import Primitives
+internal import WireGuard
 
 /// The parts of Nodes, Services and Pods that decide a node's network. A heartbeat changes none of them.
 ///
@@ -17,6 +18,9 @@ struct ClusterView: Equatable, Sendable {
     var configuredRanges: String?
     var report: NetworkReport?
     var staleAddresses: String?
+    var encryption: EncryptionReport
+    /// Nil if it runs no pods.
+    var claim: PeerClaim?
 
     init(_ node: Node) {
       uid = node.uid
@@ -29,6 +33,12 @@ struct ClusterView: Equatable, Sendable {
       configuredRanges = node.annotations[NodeNetworkKey.configuredRanges]
       report = node.networkReport
       staleAddresses = node.annotations[NodeNetworkKey.staleAddresses]
+      encryption = EncryptionReport(node)
+      guard NodeEncryption.hasPods(node) else { return }
+      claim = PeerClaim(
+        key: encryption.key(of: node.name),
+        externalAddresses: [node.externalAddress(of: .v4), node.externalAddress(of: .v6)].compactMap(\.self),
+        endpoint: node.annotations[EncryptionReport.endpointAnnotation])
     }
   }
 
@@ -45,6 +55,8 @@ struct ClusterView: Equatable, Sendable {
   var services: [ObjectKey: [HeldAddress]] = [:]
   /// Only this node's pods that have host ports.
   var pods: [ObjectKey: [PortMapping]] = [:]
+  /// What cluster-info says, under its name.
+  var encryption: [String: PodEncryption] = [:]
 
   /// No route leads to an arbiter, so it is pinged at its own addresses.
   var arbiterAddresses: [String: [IPAddress]] { nodes.filter(\.value.isArbiter).mapValues(\.nextHops) }
@@ -65,6 +77,7 @@ struct ClusterView: Equatable, Sendable {
     var network = DesiredNetwork(
       nodeAddresses: own?.addresses ?? [], clusterRanges: clusterRanges, mode: mode,
       nextHops: own?.nextHops ?? [])
+    network.encryption = encryption.values.first
     if nodes[name] != nil {
       var seen = Set(network.nodeAddresses)
       network.heldAddresses = services.sorted { $0.key < $1.key }.flatMap(\.value)
@@ -92,6 +105,7 @@ struct ClusterView: Equatable, Sendable {
           network.routes.append(PodRoute(destination: range, nextHop: hop))
           network.reports[range] = node.report
           network.nodeNames[range] = other
+          network.claims[other] = node.claim
           if node.report == nil, node.configuredRanges != nil { network.directOnly.insert(range) }
         }
       }

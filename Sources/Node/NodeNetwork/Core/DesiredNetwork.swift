@@ -1,5 +1,6 @@
 internal import HostNetworking
 package import KubeObject
+internal import WireGuard
 
 /// What the API says that this node's network should be.
 package struct DesiredNetwork: Equatable, Sendable {
@@ -22,6 +23,10 @@ package struct DesiredNetwork: Equatable, Sendable {
   var nodeNames: [CIDR: String] = [:]
   /// The destinations whose nodes run a release without the overlay.
   var directOnly: Set<CIDR> = []
+  /// Nil if the cluster does not say. The node then keeps its state.
+  var encryption: PodEncryption?
+  /// By their names, the other nodes that run pods.
+  var claims: [String: PeerClaim] = [:]
 }
 
 /// The route to a pod range of another node.

@@ -1,5 +1,6 @@
 internal import HostNetworking
 internal import KubeObject
+internal import WireGuard
 
 /// The links, addresses and pod routes that the kernel has.
 struct HostNetwork: Equatable, Sendable {
@@ -37,10 +38,16 @@ struct HostNetwork: Equatable, Sendable {
   var links: [Link] = []
   var routes: [PodRoute] = []
   var tunnels: [IPAddress.Family: TunnelDevice] = [:]
+  var encryptedLink = EncryptedLink()
+  /// The tunnel that the node has last had, from its disk.
+  var savedTunnel: EncryptedTunnel?
   /// The content of our CNI file, if there is one.
   var cniConfiguration: JSONValue?
   /// The addresses that our CNI network has given to pods.
   var reservedAddresses: [IPAddress] = []
+
+  /// False from a boot until the first pod starts. The bridge keeps the MTU that it began with.
+  var hasBridge: Bool { links.contains { $0.name == CNIConfiguration.bridgeName } }
 
   /// The link on whose network the address is, or else the link of the node's own address.
   func link(for address: IPAddress, nodeAddresses: [IPAddress]) -> Link? {
@@ -59,17 +66,27 @@ struct HostNetwork: Equatable, Sendable {
 extension HostNetwork {
   /// Reads the output of `ip -json address show` and of `ip -json route show table all protocol 116`.
   init(addresses: JSONValue, routes: JSONValue) {
-    links = (addresses.array ?? []).compactMap(Link.init).filter { !$0.name.hasPrefix(Overlay.devicePrefix) }
+    links = (addresses.array ?? []).compactMap(Link.init).filter { !Self.isTunnel($0.name) }
+    encryptedLink = EncryptedLink(addresses: addresses, routes: routes)
     self.routes = (routes.array ?? []).compactMap { route in
       guard route["table"] == nil, route["metric"]?.int == Self.metric,
         let nextHop = IPAddress(route.string(at: "gateway"))
       else { return nil }
-      // A route to one address is shown without a length.
-      let text = route.string(at: "dst")
-      let destination = CIDR(text) ?? IPAddress(text).flatMap { CIDR(address: $0, prefix: $0.family.bits) }
       let isTunneled = route.string(at: "dev").hasPrefix(Overlay.devicePrefix)
-      return destination.map { PodRoute(destination: $0, nextHop: nextHop, isTunneled: isTunneled) }
+      return Self.destination(of: route).map {
+        PodRoute(destination: $0, nextHop: nextHop, isTunneled: isTunneled)
+      }
     }
+  }
+
+  static func isTunnel(_ link: String) -> Bool {
+    link.hasPrefix(Overlay.devicePrefix) || link == PodEncryption.device
+  }
+
+  static func destination(of route: JSONValue) -> CIDR? {
+    // A route to one address is shown without a length.
+    let text = route.string(at: "dst")
+    return CIDR(text) ?? IPAddress(text).flatMap { CIDR(address: $0, prefix: $0.family.bits) }
   }
 }
 

@@ -1,6 +1,7 @@
 internal import AddressAnnouncement
 internal import HostNetworking
 internal import KubeObject
+internal import WireGuard
 
 /// The changes that make a host's network the desired one. It touches only routes and addresses with our marks,
 /// and those of the pods' bridge.
@@ -26,6 +27,12 @@ struct NetworkPlan: Equatable, Sendable {
   /// The addresses that pods still have from a former range of the Node.
   private(set) var staleAddresses: [IPAddress] = []
   private(set) var problems: [String] = []
+  /// Nil while pod traffic is not encrypted. It comes before all commands, and is removed after them.
+  private(set) var encryptedTunnel: EncryptedTunnel?
+  /// The nodes that have no key, and get no pod traffic while the tunnel is enforced.
+  private(set) var keylessNodes: [String] = []
+  /// The state that the cluster asks for, if this node's network mode cannot have it.
+  private(set) var refusedEncryption: PodEncryption?
 
   /// They go into an annotation. The next pass reports further ones.
   static let maxStaleAddresses = 512
@@ -33,7 +40,9 @@ struct NetworkPlan: Equatable, Sendable {
   init(_ desired: DesiredNetwork, on host: HostNetwork, announcing announced: [IPAddress] = []) {
     let held = planAddresses(desired, on: host, announcing: Set(announced))
     let routes = harmlessRoutes(of: desired, on: host)
-    let paths = PathChoice(for: routes, of: desired, on: host)
+    planEncryption(of: routes, desired, on: host)
+    let enforced = encryptedTunnel.flatMap { $0.isEnforced ? $0 : nil }
+    let paths = PathChoice(for: enforced == nil ? routes : [], of: desired, on: host)
     (report, problems) = (paths.report, problems + paths.problems)
     planPaths(paths, on: host)
     let ends = paths.routes.compactMap { route in
@@ -41,7 +50,8 @@ struct NetworkPlan: Equatable, Sendable {
         ($0, [route.isTunneled ? route.destination.network : route.nextHop])
       }
     }
-    pingAddresses = Dictionary(ends, uniquingKeysWith: +)
+    let encryptedEnds = (enforced?.peers ?? []).map { ($0.name, $0.ranges.map(\.network)) }
+    pingAddresses = Dictionary(ends + encryptedEnds, uniquingKeysWith: +)
     // While the Node is missing, its pods may still run and need their masquerading.
     if !desired.podRanges.isEmpty || !held.isEmpty || desired.mode == .external {
       let others = desired.clusterRanges.isEmpty ? routes.map(\.destination) : desired.clusterRanges
@@ -52,8 +62,11 @@ struct NetworkPlan: Equatable, Sendable {
     if !desired.podRanges.isEmpty {
       let (ranges, present) = (desired.podRanges, host.cniConfiguration)
       let hasTunnel = desired.mode == .vxlan || !paths.tunnels.isEmpty
-      let mtu = host.link(withOneOf: desired.nodeAddresses).map {
+      var mtu = host.link(withOneOf: desired.nodeAddresses).map {
         CNIConfiguration.mtu(onLink: $0.mtu, podRanges: ranges, hasTunnel: hasTunnel, present: present)
+      }
+      if let fitting = enforced?.mtu, !host.hasBridge || mtu != CNIConfiguration.mtu(in: present) {
+        mtu = fitting
       }
       let json = CNIConfiguration.json(podRanges: ranges, mtu: mtu, present: present)
       // An add-on that watches the file would respond to a change of its layout.
@@ -65,8 +78,9 @@ struct NetworkPlan: Equatable, Sendable {
     forwardedFamilies = forwarded.map(\.address.family)
   }
 
-  /// Keeps the addresses that a former process has left, while it is unknown what is desired.
+  /// Keeps the addresses and the encryption that a former process has left, while it is unknown what is desired.
   init(renewing host: HostNetwork, except yielded: Set<IPAddress>) {
+    encryptedTunnel = host.savedTunnel
     for link in host.links {
       for address in link.heldAddresses {
         if yielded.contains(address) {
@@ -75,6 +89,24 @@ struct NetworkPlan: Equatable, Sendable {
           hold(address, on: link, announcing: false)
         }
       }
+    }
+  }
+
+  private mutating func planEncryption(of routes: [PodRoute], _ desired: DesiredNetwork, on host: HostNetwork)
+  {
+    let state = desired.encryption ?? host.savedTunnel?.state ?? .off
+    guard state != .off else { return }
+    guard desired.mode != .external else {
+      refusedEncryption = state
+      return
+    }
+    let (tunnel, keyless) = EncryptedTunnel.make(
+      isEnforced: state == .on, for: routes, of: desired, on: host, problems: &problems)
+    (encryptedTunnel, keylessNodes) = (tunnel, keyless)
+    // A node that has only just registered has reported nothing, and has no pods.
+    let reporting = Set(desired.reports.keys.compactMap { desired.nodeNames[$0] })
+    for name in keyless where state == .on && reporting.contains(name) {
+      problems.append("node \(name) has no WireGuard key of its own, so it gets no pod traffic")
     }
   }
 

@@ -7,6 +7,7 @@ internal import KubeTypes
 internal import NodeLiveness
 internal import SelfFencing
 internal import Timing
+internal import WireGuard
 
 /// Decides when a node's network is brought in line with the API, and reports on the Node that it is set up.
 ///
@@ -21,6 +22,7 @@ package struct NodeNetworkAgent: HostedComponent {
     package var announced: [IPAddress] = []
     /// The addresses that another node has taken over. `network` has none of them.
     package var yielded: Set<IPAddress>
+    var nodeName = ""
   }
 
   package struct Outcome: Sendable {
@@ -31,6 +33,10 @@ package struct NodeNetworkAgent: HostedComponent {
     var staleAddresses: [IPAddress] = []
     /// Nil if the pass has not planned any routes.
     var pingAddresses: [String: [IPAddress]]?
+    /// Nil if the host could not be read.
+    var encryption: EncryptionReport?
+    /// Whether the tunnel needs another look, although nothing announces a change.
+    var isEncryptionPending = false
 
     package init(isPodNetworkReady: Bool, problems: [String] = []) {
       self.isPodNetworkReady = isPodNetworkReady
@@ -41,6 +47,7 @@ package struct NodeNetworkAgent: HostedComponent {
   private static let nodes = NeighborWatch.subscription
   private static let services = SubscriptionID(1)
   private static let pods = SubscriptionID(2)
+  private static let clusterInfo = SubscriptionID(3)
   private static let resyncPeriod = Duration.seconds(60)
   /// The resync period of a node that may hold addresses. Each resync renews and announces them.
   private static let renewalPeriod = Duration.seconds(10)
@@ -57,7 +64,7 @@ package struct NodeNetworkAgent: HostedComponent {
   private let vxlanPort: Int
   private var view = ClusterView()
   private var own: ClusterView.Member?
-  private var unsynced: Set = [nodes, services, pods]
+  private var unsynced: Set = [nodes, services, pods, clusterInfo]
   private var isServiceWatchBroken = false
   private var effects: [Pass] = []
   private var inProgress: Pass?
@@ -75,6 +82,8 @@ package struct NodeNetworkAgent: HostedComponent {
   private var networkReport: NetworkReport?
   /// Those that it has found, in the form of their annotation.
   private var staleAddresses: String?
+  /// That of the last pass, whether or not pods can start.
+  private var encryption: EncryptionReport?
   private var isReporting = false
   private var reportAt: Duration?
   /// These share the watch of the Nodes.
@@ -117,6 +126,10 @@ package struct NodeNetworkAgent: HostedComponent {
         .subscribe(Self.nodes, Subscription(Node.resource)),
         .subscribe(Self.services, Subscription(Service.resource, fieldSelector: "spec.type=LoadBalancer")),
         .subscribe(Self.pods, Subscription(Pod.resource, fieldSelector: "spec.nodeName=\(nodeName)")),
+        .subscribe(
+          Self.clusterInfo,
+          Subscription(
+            ConfigMap.resource, namespace: "kube-public", fieldSelector: "metadata.name=cluster-info")),
       ]
     case .watch(_, .synchronized):
       // The neighbors have heard the other machine, so an address that stays is announced again.
@@ -188,6 +201,7 @@ package struct NodeNetworkAgent: HostedComponent {
     }
     if announcementsLeft.values.contains(where: { $0 > 0 }) { schedule(at: time.uptime + .seconds(1)) }
     var outputs = Self.log(outcome.problems, replacing: &hostProblems)
+    outputs += follow(outcome, of: pass, at: time.uptime)
     if pass.network != nil, outcome.isPodNetworkReady {
       networkReport = outcome.report
       let stale =
@@ -208,6 +222,20 @@ package struct NodeNetworkAgent: HostedComponent {
     return outputs + report()
   }
 
+  private mutating func follow(_ outcome: Outcome, of pass: Pass, at uptime: Duration) -> [ComponentOutput] {
+    guard let report = outcome.encryption else { return [] }
+    if outcome.isEncryptionPending {
+      // `tern settings` waits for the handshakes.
+      schedule(at: uptime + .seconds(report.state == .preparing ? 1 : PeerChanges.turnSeconds))
+    }
+    guard pass.network != nil else { return [] }
+    let wasOn = exchange(&encryption, with: report)?.state == .on
+    guard wasOn != (report.state == .on) else { return [] }
+    return [
+      .log(.info, wasOn ? "pod traffic is no longer encrypted" : "pod traffic leaves only through WireGuard")
+    ]
+  }
+
   private mutating func schedule(at uptime: Duration) { dueAt = min(dueAt ?? uptime, uptime) }
 
   private mutating func startPass(at uptime: Duration) -> [ComponentOutput] {
@@ -217,7 +245,7 @@ package struct NodeNetworkAgent: HostedComponent {
     }
     let isResync = resyncAt <= uptime
     if isResync { resyncAt = uptime + Self.resyncPeriod }
-    var pass = Pass(yielded: conflicts.yielded)
+    var pass = Pass(yielded: conflicts.yielded, nodeName: nodeName)
     if unsynced.isEmpty { outputs += plan(&pass, isResync: isResync) }
     if pass.network?.heldAddresses.isEmpty != true { resyncAt = min(resyncAt, uptime + Self.renewalPeriod) }
     dueAt = nil
@@ -249,16 +277,28 @@ package struct NodeNetworkAgent: HostedComponent {
 
   private mutating func report() -> [ComponentOutput] {
     reportAt = nil
-    guard !isReporting, let node = view.nodes[nodeName], let configuredRanges else { return [] }
+    guard !isReporting, let node = view.nodes[nodeName] else { return [] }
+    var annotations = networkAnnotations(differingFrom: node) ?? [:]
+    if let encryption, encryption != node.encryption {
+      for (key, value) in encryption.annotations { annotations[key] = value }
+    }
+    guard annotations != [:] else { return [] }
+    isReporting = true
+    // Looks again later, in case the ranges change while the request is in flight.
+    reportAt = notBefore + .seconds(1)
+    let patch: JSONValue = ["metadata": ["annotations": annotations]]
+    let request = APIRequest.patch(Node.resource, ObjectKey(name: nodeName), uid: node.uid, .merge, patch)
+    return Requester.agent.tag([.send(RequestID(0), request)])
+  }
+
+  private func networkAnnotations(differingFrom node: ClusterView.Member) -> JSONValue? {
+    guard let configuredRanges else { return nil }
     // Another plugin may ignore the Node's ranges, so nobody is to rely on them.
     let ranges = mode == .external ? nil : configuredRanges.commaSeparated
     guard
       node.configuredRanges != ranges || node.report != networkReport || node.staleAddresses != staleAddresses
-    else { return [] }
-    isReporting = true
-    // Looks again later, in case the ranges change while the request is in flight.
-    reportAt = notBefore + .seconds(1)
-    let annotations: JSONValue = [
+    else { return nil }
+    return [
       NodeNetworkKey.configuredRanges: ranges.map(JSONValue.string) ?? .null,
       NodeNetworkKey.mode: networkReport.map { JSONValue.string($0.mode.rawValue) } ?? .null,
       NodeNetworkKey.linkNetworks: networkReport.map { JSONValue.string($0.networks.commaSeparated) }
@@ -266,9 +306,6 @@ package struct NodeNetworkAgent: HostedComponent {
       NodeNetworkKey.vxlanPort: vxlanPort == Overlay.port ? .null : .string("\(vxlanPort)"),
       NodeNetworkKey.staleAddresses: staleAddresses.map(JSONValue.string) ?? .null,
     ]
-    let patch: JSONValue = ["metadata": ["annotations": annotations]]
-    let request = APIRequest.patch(Node.resource, ObjectKey(name: nodeName), uid: node.uid, .merge, patch)
-    return Requester.agent.tag([.send(RequestID(0), request)])
   }
 
   /// A problem that lasts is logged once.
@@ -289,6 +326,12 @@ package struct NodeNetworkAgent: HostedComponent {
       isServiceWatchBroken = if case .disconnected = update { true } else { false }
       return Self.apply(update, to: &view.services) { [nodeName] in
         (Service($0).key, ClusterView.addresses(of: Service($0), heldBy: nodeName))
+      }
+    case Self.clusterInfo:
+      // Without the right to read it, the node keeps the state that it has.
+      if case .disconnected = update { unsynced.remove(id) }
+      return Self.apply(update, to: &view.encryption) {
+        (ConfigMap($0).name, ConfigMap($0).data[PodEncryption.infoKey].flatMap(PodEncryption.init(rawValue:)))
       }
     default:
       // Without the right to read pods, only the copy of their host ports is missing. Any failure counts, because

@@ -7,19 +7,24 @@ internal import KubeObject
 /// All its sets are part of their rules and cannot be changed, so the number of rules tells whether it was flushed.
 struct Ruleset: Equatable, Sendable {
   static let tableName = "tern-network"
-  /// Deleting a table that does not exist is an error, so it is added first.
-  static let removal = "add table inet \(tableName)\ndelete table inet \(tableName)\n"
 
+  let table: String
   private var chains = ""
   private(set) var ruleCount = 0
 
+  /// Deleting a table that does not exist is an error, so it is added first.
+  var removal: String { "add table inet \(table)\ndelete table inet \(table)\n" }
   /// The input for nft that replaces the table in one transaction.
-  var script: String { "\(Self.removal)table inet \(Self.tableName) {\n\(chains)}\n" }
+  var script: String { "\(removal)table inet \(table) {\n\(chains)}\n" }
+
+  /// One without rules.
+  init(table: String = tableName) { self.table = table }
 
   init(
     podRanges: [CIDR], clusterRanges: [CIDR], held: [HeldAddress], portMappings: [PortMapping],
     overlay: [OverlayRules] = []
   ) {
+    self.init()
     var (masquerading, guards, hostPorts): ([String], [String], [String]) = ([], [], [])
     for range in podRanges {
       let mappings = portMappings.filter { range.contains($0.podAddress) }
@@ -48,7 +53,7 @@ struct Ruleset: Equatable, Sendable {
     }
   }
 
-  private mutating func add(_ name: String, hook: String?, _ rules: [String]) {
+  mutating func add(_ name: String, hook: String?, _ rules: [String]) {
     guard !rules.isEmpty else { return }
     let lines = (hook.map { ["type \($0); policy accept;"] } ?? []) + rules
     chains += "  chain \(name) {\n\(lines.map { "    \($0)\n" }.joined())  }\n"

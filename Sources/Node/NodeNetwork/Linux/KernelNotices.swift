@@ -1,5 +1,4 @@
 internal import Glibc
-internal import HostNetworking
 internal import NIOCore
 internal import Netlink
 
@@ -32,7 +31,7 @@ enum KernelNotices {
     let (family, addressScope, routeProtocol) = (message.payload[0], message.payload[3], message.payload[5])
     switch message.type {
     // RTM_NEWLINK and RTM_DELLINK, with the attribute IFLA_IFNAME.
-    case 16, 17: return message.attributes(afterHeaderOf: 16).text(3)?.hasPrefix(Overlay.devicePrefix) == true
+    case 16, 17: return message.attributes(afterHeaderOf: 16).text(3).map(HostNetwork.isTunnel) == true
     // A master renews its floating address every second.
     case newAddress: return addressScope == 0 && InterfaceAddresses.Address(message)?.isTransient != true
     case deletedAddress: return addressScope == 0

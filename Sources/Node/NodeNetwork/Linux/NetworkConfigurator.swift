@@ -8,10 +8,11 @@ internal import NIOCore
 internal import Netlink
 internal import Programs
 internal import RawPackets
+internal import WireGuard
 
 /// Carries out the passes of a `NodeNetworkAgent` on this host.
 package actor NetworkConfigurator {
-  private static let ip = Program("ip")
+  static let ip = Program("ip")
   private static let nft = Program("nft")
   /// The table is polled, because the notifications of nftables would also bring each change of the proxy's table.
   private static let pollInterval = Duration.seconds(1)
@@ -26,10 +27,13 @@ package actor NetworkConfigurator {
   private var loadedRuleset: Ruleset?
   private var announcer = Announcer()
   private var plugins: PluginLinks?
+  private let encryption: EncryptionConfigurator
 
-  /// `pluginDirectory` gets links to the CNI plugins of add-ons.
-  package init(cniDirectory: String, pluginDirectory: String? = nil) {
+  /// `pluginDirectory` gets links to the CNI plugins of add-ons. `wireGuardDirectory` has the node's key and its tunnel.
+  /// Only `removeAll` works without it, and then leaves those files.
+  package init(cniDirectory: String, pluginDirectory: String? = nil, wireGuardDirectory: String? = nil) {
     self.cniDirectory = cniDirectory
+    encryption = EncryptionConfigurator(directory: wireGuardDirectory)
     plugins = pluginDirectory.map { PluginLinks(in: $0) }
   }
 
@@ -46,11 +50,30 @@ package actor NetworkConfigurator {
     }
   }
 
+  /// After a boot, this must come before the kubelet: it closes the ways in clear on a node that encrypts, and gives
+  /// the first pods the tunnel's MTU. Throws if packets of pods could leave in clear.
+  package func prepareForPods() async throws {
+    guard let tunnel = await encryption.saved, tunnel.isEnforced else { return }
+    let host = try await readHost()
+    try await encryption.close(tunnel, on: host.encryptedLink)
+    // The first pass repeats what fails from here on, and reports it.
+    try? await encryption.loadGuard(of: tunnel)
+    guard !host.hasBridge, let present = host.cniConfiguration, let mtu = tunnel.mtu,
+      !tunnel.podRanges.isEmpty,
+      mtu != CNIConfiguration.mtu(in: present)
+    else { return }
+    let json = CNIConfiguration.json(podRanges: tunnel.podRanges, mtu: mtu, present: present)
+    try? Self.write(json.pretty(), to: cniPath, in: cniDirectory)
+  }
+
   private func poll(for link: ComponentLink<NodeNetworkAgent>) async {
     while await Task.nextRound(of: Self.pollInterval) {
       if loadedRuleset?.differsFromKernel == true {
         loadedRuleset = nil
         let message = "another program has changed the table \(Ruleset.tableName), so it is replaced"
+        link.send { $0.hostChanged(at: $1) + [.log(.warning, message)] }
+      }
+      if let message = await encryption.takeDisturbance() {
         link.send { $0.hostChanged(at: $1) + [.log(.warning, message)] }
       }
       // A pass that cannot turn it on again is repeated with a backoff.
@@ -99,11 +122,13 @@ package actor NetworkConfigurator {
     }
   }
 
-  /// Removes the routes, the tunnels, the addresses, the table, the CNI configuration and the rules in firewalls. The bridge
+  /// Removes the routes, the tunnels, the key, the addresses, the tables, the CNI configuration and the rules in firewalls. The bridge
   /// belongs to the pods.
   package func removeAll() async throws {
-    try await Self.run(NetworkPlan(DesiredNetwork(), on: try await readHost()).commands)
-    if Self.nft.path != nil { try await Self.nft.run(["-f", "-"], input: Array(Ruleset.removal.utf8)) }
+    let host = try await readHost()
+    try await Self.run(NetworkPlan(DesiredNetwork(), on: host).commands)
+    try await encryption.remove(on: host.encryptedLink)
+    if Self.nft.path != nil { try await Self.nft.run(["-f", "-"], input: Array(Ruleset().removal.utf8)) }
     guard unlink(cniPath) == 0 || errno == ENOENT else { throw SystemFailure("remove \(cniPath)") }
     try await ForwardingFirewall.remove()
   }
@@ -123,6 +148,17 @@ package actor NetworkConfigurator {
     var outcome = NodeNetworkAgent.Outcome(isPodNetworkReady: true, problems: plan.problems)
     (outcome.report, outcome.staleAddresses) = (plan.report, plan.staleAddresses)
     outcome.pingAddresses = plan.pingAddresses
+    if let tunnel = plan.encryptedTunnel {
+      let result = await encryption.setUp(
+        tunnel, keyless: plan.keylessNodes, nodeName: pass.nodeName, on: host.encryptedLink)
+      (outcome.encryption, outcome.isEncryptionPending) = (result.report, result.isPending)
+      if let problem = result.report.problem {
+        outcome.problems.append(
+          "cannot set up WireGuard: \(problem.split(separator: "\n").joined(separator: ". "))")
+        // A new node is to get no pods that could reach no others.
+        outcome.isPodNetworkReady = !tunnel.isEnforced || host.cniConfiguration != nil
+      }
+    }
     do {
       try await load(plan.ruleset)
       outcome.problems += await Self.setUpTunnels(plan)
@@ -130,6 +166,7 @@ package actor NetworkConfigurator {
       outcome.problems.append("pods cannot reach addresses outside the cluster: \(error)")
     }
     do { try await Self.run(plan.commands) } catch { outcome.problems.append("\(error)") }
+    if plan.encryptedTunnel == nil, pass.network != nil { await endEncryption(plan, on: host, &outcome) }
     outcome.problems += announcer.carryOut(plan)
     for family in plan.forwardedFamilies {
       do { try Self.enableForwarding(family, on: host) } catch { outcome.problems.append("\(error)") }
@@ -139,7 +176,7 @@ package actor NetworkConfigurator {
       outcome.problems.append("\(SystemFailure("remove \(cniPath)"))")
     }
     // Last, because the node becomes ready as soon as the runtime finds the file.
-    if let bytes = plan.cniConfiguration {
+    if outcome.isPodNetworkReady, let bytes = plan.cniConfiguration {
       let (directory, path) = (cniDirectory, cniPath)
       do { try await Task.detached { try Self.write(bytes, to: path, in: directory) }.value } catch {
         outcome.isPodNetworkReady = false
@@ -149,8 +186,22 @@ package actor NetworkConfigurator {
     return outcome
   }
 
+  private func endEncryption(
+    _ plan: NetworkPlan, on host: HostNetwork, _ outcome: inout NodeNetworkAgent.Outcome
+  )
+    async
+  {
+    do { try await encryption.remove(on: host.encryptedLink) } catch {
+      return outcome.problems.append("cannot remove WireGuard: \(error)")
+    }
+    let problem = "its network mode is external\nEncrypt with the plugin that provides its pod network."
+    outcome.encryption =
+      plan.refusedEncryption.map { EncryptionReport($0, problem: problem) } ?? EncryptionReport()
+  }
+
   private func readHost() async throws -> HostNetwork {
     var host = try await HostNetwork.read()
+    host.savedTunnel = await encryption.saved
     host.cniConfiguration = try? JSONValue.parse(SmallFile.read(cniPath, limit: 1 << 20))
     let reservations = (try? Directories.names(in: AddressReservations.directory)) ?? []
     host.reservedAddresses = AddressReservations.addresses(among: reservations)
@@ -170,7 +221,7 @@ package actor NetworkConfigurator {
     return problems
   }
 
-  private static func run(_ commands: [String], with program: Program = ip) async throws {
+  static func run(_ commands: [String], with program: Program = ip) async throws {
     guard !commands.isEmpty else { return }
     do {
       try await program.run(

@@ -1,7 +1,7 @@
 internal import BootstrapTokens
 internal import Host
 package import KubeClient
-internal import KubeObject
+package import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 package import Logging
@@ -38,6 +38,13 @@ package enum ClusterDiscovery {
       }
       try await Task.sleep(for: .seconds(2))
     }
+  }
+
+  /// Returns cluster-info, or nil if no server responds. Nothing vouches for it, so it may only cause a refusal.
+  package static func unverifiedInfo(servers: [ServerAddress]) async -> JSONValue? {
+    guard let first = servers.first else { return nil }
+    let config = KubeConfig(server: first, more: Array(servers.dropFirst()), trust: .anyone)
+    return try? await connect(config, clusterInfo)
   }
 
   /// Runs `body` with a client of its own, which leaves no thread behind. Like every client it follows no redirect.

@@ -38,6 +38,7 @@ package struct NodeState: Sendable {
     plan.certificateDirectory = plan.certificateDirectory ?? directory
     plan.clientCAFile = plan.clientCAFile ?? caFile
     plan.programPortsFile = directory + "/program-ports"
+    plan.wireGuardDirectory = directory + "/wireguard"
     plan.rotatesCertificates = true
     plan.nodeIP = plan.nodeIP ?? addressTowardServers?.text
   }

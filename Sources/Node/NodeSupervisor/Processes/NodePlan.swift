@@ -35,6 +35,7 @@ package struct NodePlan: Sendable {
   /// Where it looks for CNI plugins, unless it looks where add-ons install theirs.
   var pluginDirectory: String?
   var programPortsFile: String?
+  var wireGuardDirectory: String?
   package var pendingImagesFile: String?
   package var logLevel = "info"
   package var logFormat = "text"
@@ -61,6 +62,7 @@ package struct NodePlan: Sendable {
       flags += [
         ("cluster-cidr", clusterCIDR), ("cni-conf-dir", networkDirectory), ("cni-bin-dir", pluginDirectory),
         ("network-mode", networkMode?.rawValue), ("vxlan-port", vxlanPort.map { "\($0)" }),
+        ("wireguard-dir", wireGuardDirectory),
       ]
     case .dns: flags += [("cluster-cidr", clusterCIDR), ("cluster-domain", clusterDomain)]
     }

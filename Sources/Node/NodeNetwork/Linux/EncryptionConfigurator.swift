@@ -1,0 +1,184 @@
+internal import Glibc
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import PKI
+internal import Programs
+internal import WireGuard
+
+/// Keeps a node's WireGuard device, its key, and the guards against pod traffic in clear.
+///
+/// Invariant: the guards come before the device, and go after it. So whatever fails in between only stops traffic.
+actor EncryptionConfigurator {
+  struct Outcome: Sendable {
+    var report = EncryptionReport()
+    /// Whether something may change that causes no notice, such as a handshake or the installation of a package.
+    var isPending = false
+  }
+
+  private static let ip = Program("ip")
+  private static let nft = Program("nft")
+  private static let socket = "/var/run/wireguard/\(PodEncryption.device).sock"
+
+  /// Nil if there are no files to keep.
+  private let directory: String?
+  private var loadedGuard: Ruleset?
+  private var hasKey = false
+  /// What the disk has.
+  private(set) var saved: EncryptedTunnel?
+
+  init(directory: String?) {
+    self.directory = directory
+    saved = directory.flatMap { try? JSONValue.parse(SmallFile.read($0 + "/tunnel.json")) }
+      .flatMap(EncryptedTunnel.init)
+  }
+
+  /// Returns why a pass is needed, once for each cause. It starts no process.
+  func takeDisturbance() -> String? {
+    if loadedGuard?.differsFromKernel == true {
+      loadedGuard = nil
+      return "another program has changed the table \(Ruleset.encryptionTable), so it is replaced"
+    }
+    guard hasKey, let directory, access(directory + "/key", F_OK) != 0 else { return nil }
+    hasKey = false
+    return "the node's WireGuard key was deleted, so it gets a new one"
+  }
+
+  /// `keyless` are the nodes that should be peers.
+  func setUp(_ tunnel: EncryptedTunnel, keyless: [String], nodeName: String, on link: EncryptedLink) async
+    -> Outcome
+  {
+    var failures: [any Error] = []
+    if tunnel.isEnforced {
+      do { try await close(tunnel, on: link) } catch { failures.append(error) }
+      do { try await loadGuard(of: tunnel) } catch { failures.append(error) }
+    }
+    var (key, unreached, learned): (NodeKey?, [String], EncryptedTunnel) = (nil, [], tunnel)
+    do {
+      let own = try self.key(nodeName: nodeName)
+      key = own
+      let changes = try await configureDevice(for: tunnel, key: own, on: link)
+      (unreached, learned) = (changes.unreached, changes.tunnel)
+    } catch {
+      failures.append(error)
+      learned = PeerChanges(tunnel, after: saved, on: DeviceStatus(), at: .now()).tunnel
+    }
+    do {
+      if !tunnel.isEnforced { try await removeGuards(on: link) }
+      try save(learned)
+    } catch { failures.append(error) }
+    let report = EncryptionReport(
+      tunnel.state, key: key, problem: failures.first.map { "\($0)" }, unreached: unreached + keyless)
+    return Outcome(report: report, isPending: !failures.isEmpty || !unreached.isEmpty)
+  }
+
+  /// Routes the pods' addresses into a blackhole, unless a better route leads to them.
+  func close(_ tunnel: EncryptedTunnel, on link: EncryptedLink) async throws {
+    try await NetworkConfigurator.run(link.commands(forBlackholes: tunnel.guardedRanges))
+  }
+
+  func loadGuard(of tunnel: EncryptedTunnel) async throws {
+    let ruleset = Ruleset(enforcing: tunnel)
+    guard ruleset != loadedGuard else { return }
+    loadedGuard = nil
+    try await Self.nft.run(["-f", "-"], input: Array(ruleset.script.utf8), timeout: .seconds(25))
+    loadedGuard = ruleset
+  }
+
+  /// Does nothing on a node that has never encrypted. The key goes too.
+  func remove(on link: EncryptedLink) async throws {
+    if WireGuardTools.hasDevice {
+      // wireguard-go ends with its device.
+      try await Self.ip.run(["link", "delete", PodEncryption.device])
+      for _ in 0..<100 where access(Self.socket, F_OK) == 0 { try await Task.sleep(for: .milliseconds(20)) }
+    }
+    try await removeGuards(on: link)
+    (saved, hasKey) = (nil, false)
+    // One that was killed leaves its socket.
+    unlink(Self.socket)
+    guard let directory, access(directory, F_OK) == 0 else { return }
+    for name in try Directories.names(in: directory) { try DurableFile.remove("\(directory)/\(name)") }
+    rmdir(directory)
+    try DurableFile.syncDirectory(of: directory)
+  }
+
+  private func removeGuards(on link: EncryptedLink) async throws {
+    loadedGuard = nil
+    let empty = Ruleset(table: Ruleset.encryptionTable)
+    if empty.kernelRuleCount ?? 0 > 0 {
+      try await Self.nft.run(["-f", "-"], input: Array(empty.removal.utf8))
+    }
+    try await NetworkConfigurator.run(link.commands(forBlackholes: []))
+  }
+
+  private func configureDevice(for tunnel: EncryptedTunnel, key: NodeKey, on link: EncryptedLink) async throws
+    -> PeerChanges
+  {
+    var link = link
+    if !WireGuardTools.hasDevice {
+      try await Self.createDevice()
+      link = EncryptedLink()
+    }
+    // The device binds its port only while it is up, and `wg` is to report a port that is taken.
+    try await NetworkConfigurator.run(link.commands(for: tunnel))
+    guard WireGuardTools.isInstalled else { throw CommandFailure(WireGuardTools.lackOfTool) }
+    let status = try await WireGuardTools.status()
+    let changes = PeerChanges(tunnel, after: saved, on: status, at: .now())
+    if !changes.removedKeys.isEmpty { try await WireGuardTools.remove(peers: changes.removedKeys) }
+    var own = status.publicKey == key.publicKey ? "" : "PrivateKey = \(key.privateKey())\n"
+    if status.port != PodEncryption.port { own += "ListenPort = \(PodEncryption.port)\n" }
+    guard !own.isEmpty || !changes.configuration.isEmpty else { return changes }
+    do { try await WireGuardTools.add(configuration: "[Interface]\n" + own + changes.configuration) } catch {
+      guard error.description.contains("in use") else { throw error }
+      throw CommandFailure(
+        "another program has UDP port \(PodEncryption.port)\nStop it. `ss -ulpn` there shows which it is.")
+    }
+    return changes
+  }
+
+  private static func createDevice() async throws {
+    guard WireGuardTools.isInstalled else { throw CommandFailure(WireGuardTools.lackOfTool) }
+    if (try? await ip.run(["link", "add", PodEncryption.device, "type", "wireguard"])) != nil { return }
+    guard let program = WireGuardTools.userspace.path else {
+      throw CommandFailure(WireGuardTools.lackOfDevice)
+    }
+    // It leaves a process in the background that outlives this one, as containers do. With LOG_LEVEL, that process
+    // would hold on to our pipes.
+    do {
+      try await Program("env").run(["-u", "LOG_LEVEL", program, PodEncryption.device], timeout: .seconds(20))
+    } catch {
+      // Its standard error has only a banner.
+      throw CommandFailure(
+        "the kernel has no WireGuard, and wireguard-go does not start\n"
+          + "It needs /dev/net/tun. `wireguard-go --foreground \(PodEncryption.device)` there says what is wrong."
+      )
+    }
+  }
+
+  /// Makes one if the file is missing or corrupt.
+  private func key(nodeName: String) throws -> NodeKey {
+    guard let directory else { preconditionFailure("a node that encrypts has a directory") }
+    var secret = try SmallFile.readIfPresent(directory + "/key") ?? []
+    if secret.count != NodeKey.secretBytes {
+      secret = SecureRandom.bytes(NodeKey.secretBytes)
+      try write(secret, to: "key")
+    }
+    guard let key = NodeKey(secret: secret, nodeName: nodeName) else {
+      throw CommandFailure("libsodium cannot make a key")
+    }
+    hasKey = true
+    return key
+  }
+
+  private func save(_ tunnel: EncryptedTunnel) throws {
+    guard tunnel != saved else { return }
+    try write(tunnel.json.pretty(), to: "tunnel.json")
+    saved = tunnel
+  }
+
+  private func write(_ bytes: [UInt8], to name: String) throws {
+    guard let directory else { preconditionFailure("a node that encrypts has a directory") }
+    try DurableFile.createDirectory(directory)
+    try SmallFile.replace("\(directory)/\(name)", with: bytes, mode: 0o600)
+  }
+}
