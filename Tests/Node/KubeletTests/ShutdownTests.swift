@@ -83,6 +83,19 @@ import Testing
     #expect(node.takeCalls().count { $0 == "tearDownVolumes" } == 3)
   }
 
+  @Test func `a configured period fails no pod when the whole cluster goes off`() throws {
+    try configureGracePeriod()
+    try node.add(spec: "restartPolicy: Always")
+    _ = try node.cluster.update(Node.self, "node-1") { $0.metadata.annotations["tern.dev/shutdown"] = "a" }
+    try node.advance(1)
+
+    try node.deliver(.shutdown)
+    try taint()
+
+    #expect(stops == ["web 30"] && node.machine.hasShutDown)
+    #expect(try node.pod().status.phase == .running && !node.pod().isReady)
+  }
+
   private let volume = "kubernetes.io/csi/d^h"
   private let exported = "volumes: [{name: v, nfs: {server: s, path: /}}]"
 

@@ -17,7 +17,7 @@ extension Kubelet {
     if inheritedUIDs.remove(uid) != nil { return admit(pod, after: [], at: time, &effects) }
     let allocatable = allocatableForAdmission(on: node)
     var obstacle =
-      (shutdown != nil && settings.failsPodsAtShutdown ? NodeShutdown.rejection : nil)
+      (shutdown != nil && failsPodsAtShutdown ? NodeShutdown.rejection : nil)
       ?? PodSupport.obstacle(to: pod, runtime: registration.health.runtime, settings)
       ?? pressure.obstacle(to: pod) ?? admission.mismatch(of: pod, with: node)
     var victims: [String] = []

@@ -1,4 +1,5 @@
 internal import ControllerRuntime
+internal import HostNetworking
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
@@ -28,6 +29,11 @@ enum NodeShutdown: Equatable, Sendable {
 extension Kubelet {
   /// The machine may go down now.
   package var hasShutDown: Bool { shutdown == .finished }
+
+  /// When the whole cluster goes off, no other node could run a replacement.
+  var failsPodsAtShutdown: Bool {
+    settings.failsPodsAtShutdown && registration.node?.isInClusterShutdown != true
+  }
 
   mutating func beginShutdown(at time: ComponentTime, _ effects: inout KubeletEffects) {
     guard shutdown == nil else { return }
@@ -136,7 +142,7 @@ extension Kubelet {
   private mutating func stop(
     _ uids: [String], by deadline: Duration, at time: ComponentTime, _ effects: inout KubeletEffects
   ) {
-    let failsPods = settings.failsPodsAtShutdown
+    let failsPods = failsPodsAtShutdown
     for uid in uids {
       step(uid, at: time, &effects) { entry, actions in
         let period = min(deadline - time.uptime, entry.worker.pod.gracePeriod)
