@@ -358,7 +358,7 @@ let moduleTable = """
     NFTables: KubeObject Netlink
     NetworkPolicies*: CLinux ComponentHost NFTables Programs
     NodeCredentials*: KubeClient MetricTypes
-    NodeNetwork*: AddressAnnouncement ComponentHost NodeWatchdog Programs
+    NodeNetwork*: AddressAnnouncement ComponentHost NodeWatchdog WireGuard
     NodeSupervisor*: BootstrapTokens CRI HostNetworking MachineIdentity NodeCredentials Programs Supervision
     NodeVolumes*: CSI ComponentHost PluginRegistration Programs VolumeManager
     NodeWatchdog*: RawPackets SelfFencing
@@ -366,6 +366,7 @@ let moduleTable = """
     PodEnvironment*: CLinux ComponentHost VolumeManager
     SimulatedNodes: Kubelet VolumeManager
     VolumeManager*: KubeHelpers PKI Timing
+    WireGuard: CSodium HostNetworking Programs
   Sources/Simulation/
     APISimulator*: Checkers Registry
     Checkers*: HeapModule Primitives
