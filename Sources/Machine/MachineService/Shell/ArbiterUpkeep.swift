@@ -1,9 +1,12 @@
 internal import ArbiterNode
 internal import EtcdAPI
 internal import EtcdClient
+internal import FailureDetection
+internal import KubeObject
 internal import Logging
 internal import MachineMembership
 internal import MachineState
+internal import NIOCore
 internal import StoreAdministration
 
 /// What an arbiter's service does beside running the member. It shares the service's process, which saves memory.
@@ -18,6 +21,7 @@ struct ArbiterUpkeep: Sendable {
       name: machine.configuration.name, addresses: machine.configuration.addresses,
       kubeconfig: machine.layout.nodeKubeconfig, directory: machine.layout.nodeDirectory,
       logger: machine.logger)
+    let pings = await respondToSearches()
     await withDiscardingTaskGroup { group in
       group.addTask {
         await RetryLoop.run("keep the arbiter's Node", logger: machine.logger) { try await node.run() }
@@ -25,6 +29,15 @@ struct ArbiterUpkeep: Sendable {
       await RetryLoop.run(
         "hand the store's leadership to a master", logger: machine.logger, declineLeadership)
     }
+    await pings.stop()
+  }
+
+  /// A master that misses others looks for them with a broadcast to the API servers' ping port (`MasterSearch`).
+  private func respondToSearches() async -> PingResponder {
+    let any = try? SocketAddress(
+      ipAddress: machine.configuration.address.isIPv6 ? "::" : "0.0.0.0", port: MachineLayout.apiServerPort)
+    return await PingResponder.start(
+      on: [any].compactMap(\.self), logger: machine.logger, condition: { .unfit })
   }
 
   /// Its low priority loses it most elections, but it must win one if it alone has the newest log. Raft would then
