@@ -322,7 +322,7 @@ let moduleTable = """
     MachineService*: Addons ArbiterNode MachineBackup MachineCertificates MachineUpgrade NFTables
       RoleArguments ScrapeTargets
     MachineSetup*: CloudController Doctor JoinTokens
-    MachineState: CFileUser EtcdClient HostNetworking MasterJoin Netlink Programs
+    MachineState: CFileUser EtcdClient MasterJoin Netlink WireGuard
     MachineUpgrade*: MachineMembership Snapshots
     RoleArguments: ComponentHost
   Sources/Network/

@@ -10,7 +10,7 @@ import Testing
     "Kubernetes": ["Base", "Network"],
     "APIServer": ["Base", "Network", "Kubernetes", "EtcdClient", "EtcdAPI"],
     "Controllers": ["Base", "Network", "Kubernetes"],
-    "Node": ["Base", "Network", "Kubernetes"],
+    "Node": ["Base", "Network", "Kubernetes", "CSodium"],
     // What runs as root on every machine reaches neither the tools nor a simulator.
     "Machine": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node"],
     "Simulation": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node"],

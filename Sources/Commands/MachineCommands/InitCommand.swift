@@ -8,6 +8,7 @@ import KubeClient
 import KubeObject
 import MachineSetup
 import MachineState
+import WireGuard
 
 extension ClusterSettings.PodsOnMasters: ExpressibleByArgument {}
 
@@ -49,6 +50,13 @@ struct InitCommand: AsyncParsableCommand {
 
   @Option(help: ArgumentHelp(NetworkMode.help + " Defaults to auto.", valueName: "mode"))
   var networkMode: NetworkMode?
+
+  @Option(
+    help: ArgumentHelp(
+      "Whether pod traffic between nodes goes through WireGuard: on or off. Defaults to off.",
+      valueName: "state"),
+    transform: Self.encryption)
+  var podEncryption: PodEncryption?
 
   @Option(
     help: ArgumentHelp(
@@ -99,6 +107,13 @@ struct InitCommand: AsyncParsableCommand {
     }
   }
 
+  static func encryption(_ text: String) throws -> PodEncryption {
+    guard let state = PodEncryption(rawValue: text), state != .preparing else {
+      throw ValidationError("expected on or off")
+    }
+    return state
+  }
+
   static func delay(_ text: String) throws -> EvictionDelay {
     guard let argument = DurationArgument(argument: text), let delay = EvictionDelay(argument.duration) else {
       throw ValidationError("expected whole seconds from 0s to 24h, such as 30s or 5m")
@@ -126,7 +141,7 @@ struct InitCommand: AsyncParsableCommand {
     (choice.podNetwork, choice.serviceNetwork) = (podNetwork?.first, serviceNetwork?.first)
     choice.secondaryPodNetwork = podNetwork?.dropFirst().first
     choice.secondaryServiceNetwork = serviceNetwork?.dropFirst().first
-    choice.networkMode = networkMode
+    (choice.networkMode, choice.podEncryption) = (networkMode, podEncryption)
     choice.evictionDelay = evictionDelay
     (choice.podsOnMasters, choice.certificateLifetime) = (podsOnMasters, certificateLifetime?.duration)
     if let restore {

@@ -7,6 +7,7 @@ import Logging
 import MachineSetup
 import MachineState
 import StoreConfiguration
+import WireGuard
 
 struct SettingsCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -39,6 +40,12 @@ struct SettingsCommand: AsyncParsableCommand {
       "Whether Services of type LoadBalancer get the nodes' own addresses while there is no pool.",
       valueName: "bool"))
   var nodeLoadBalancers: Bool?
+
+  @Option(
+    help: ArgumentHelp(
+      "Whether pod traffic between nodes goes through WireGuard: on or off. It is turned on only if all nodes can follow.",
+      valueName: "state"), transform: InitCommand.encryption)
+  var podEncryption: PodEncryption?
 
   @Option(
     help: ArgumentHelp(
@@ -80,8 +87,10 @@ struct SettingsCommand: AsyncParsableCommand {
   var unsetFlag: [SettingsRequest.Flag] = []
 
   @Flag(
-    help:
-      "Take an address that does not respond to this master, or change flags while a master does not work.")
+    help: """
+      Take an address that does not respond to this master, change flags while a master does not work, or encrypt \
+      although that cuts nodes off.
+      """)
   var force = false
 
   enum Format: String, CaseIterable, ExpressibleByArgument { case json }
@@ -111,6 +120,7 @@ struct SettingsCommand: AsyncParsableCommand {
     }
     request.loadBalancerPool = loadBalancerPool
     request.nodeLoadBalancers = nodeLoadBalancers
+    request.podEncryption = podEncryption
     request.evictionDelay = evictionDelay
     request.endpoint = try chosenEndpoint()
     request.apiNames = try apiNames.map(Self.names)

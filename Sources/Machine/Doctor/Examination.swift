@@ -4,6 +4,7 @@ internal import KubeObject
 internal import MachineMembership
 internal import MachineService
 package import MachineState
+internal import WireGuard
 
 /// All checks of a machine that has joined. They change nothing, and end within seconds even if the cluster is down.
 package enum Examination {
@@ -54,9 +55,12 @@ package enum Examination {
     var outline = await known
     outline.machines = nodes.nodes.flatMap(\.addresses)
     if let own = nodes.nodes.first(where: { $0.name == nodes.ownName }) { outline.vxlanPort = own.vxlanPort }
+    let encryption = await EncryptionObserver.observe(machine, settings: settings, apiFailure: nodes.failure)
+    outline.podEncryption = encryption.setting
     let cluster = outline
     async let network = Preflight.examineNetwork(configuration, layout: machine.layout, cluster: cluster)
     async let overlay = OverlayObserver.observe(nodes.nodes, port: cluster.vxlanPort)
+    async let tunnels = EncryptionObserver.probe(encryption)
     let servers = settings?.apiServers ?? (try? machine.kubeconfig().servers) ?? []
     // A drained machine may be off, and its API server is.
     let drained = Set(nodes.nodes.filter { $0.drain == .drained }.map(\.name))
@@ -71,7 +75,7 @@ package enum Examination {
       && !paths.peers.contains { $0.ports.contains { $0.connection == .accepted } }
     var findings = addresses.findings
     findings += await system.findings + network + paths.findings
-    findings += await overlay.findings
+    findings += await overlay.findings + tunnels.findings
     findings += await addons.findings + volumes + tokens
     findings += await service.findings + store
     return findings + nodes.findings

@@ -1,6 +1,7 @@
 package import KubeClient
 internal import KubeObject
 package import MachineState
+internal import WireGuard
 
 /// The checks of a machine that is about to found or join a cluster, or to try that again. They change nothing.
 package enum Preflight {
@@ -23,11 +24,13 @@ package enum Preflight {
     cluster.machines = servers.filter { $0.port == MachineLayout.apiServerPort }.compactMap {
       IPAddress($0.host)
     }
+    if settings == nil { cluster.podEncryption = await EncryptionObserver.published(by: servers) }
+    let encryption = await EncryptionObserver.preflight(configuration, setting: cluster.podEncryption)
     let network = await examineNetwork(configuration, layout: layout, cluster: cluster)
     let needsServer = !servers.isEmpty && !servers.contains { $0.host == configuration.address.text }
     let paths = PeerFacts(
       ownAddress: configuration.address, peers: peers, isPreflight: true, needsServer: needsServer)
-    return await system.findings + network + paths.findings
+    return await system.findings + network + encryption + paths.findings
   }
 
   /// The machine's own links, ports and firewall.

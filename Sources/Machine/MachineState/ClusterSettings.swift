@@ -3,6 +3,7 @@ package import Host
 package import HostNetworking
 package import KubeClient
 package import KubeObject
+package import WireGuard
 
 /// What all masters of a cluster share, apart from keys. The store has it as JSON, and each master a copy.
 package struct ClusterSettings: Sendable, Equatable {
@@ -51,6 +52,7 @@ package struct ClusterSettings: Sendable, Equatable {
   package var secondaryPodNetwork: CIDR?
   package var secondaryServiceNetwork: CIDR?
   package var networkMode = NetworkMode.auto
+  package var podEncryption = PodEncryption.off
   /// The value of `--load-balancer-pool`.
   package var loadBalancerPool: String?
   /// Whether Services get the nodes' own addresses while there is no pool. `tern init` turns it on.
@@ -184,6 +186,8 @@ package struct ClusterSettings: Sendable, Equatable {
     settings.secondaryServiceNetwork = try root["secondaryServiceNetwork"].cidr()
     settings.networkMode =
       try root["networkMode"].parsed("auto, vxlan or external", NetworkMode.init) ?? .auto
+    settings.podEncryption =
+      try root["podEncryption"].parsed("off, preparing or on", PodEncryption.init(rawValue:)) ?? .off
     settings.loadBalancerPool = try root["loadBalancerPool"].string()
     settings.nodeLoadBalancers = try root["nodeLoadBalancers"].bool() ?? false
     settings.podsOnMasters =
@@ -230,6 +234,7 @@ package struct ClusterSettings: Sendable, Equatable {
       ("secondaryPodNetwork", secondaryPodNetwork.map { .string($0.text) }),
       ("secondaryServiceNetwork", secondaryServiceNetwork.map { .string($0.text) }),
       ("networkMode", chosenNetworkMode.map { .string($0.rawValue) }),
+      ("podEncryption", podEncryption == .off ? nil : .string(podEncryption.rawValue)),
       ("loadBalancerPool", loadBalancerPool.map(JSONValue.string)),
       ("nodeLoadBalancers", nodeLoadBalancers ? .bool(true) : nil),
       ("recovery", recovery == 0 ? nil : .integer(Int64(recovery))),

@@ -95,6 +95,7 @@ class PolicyNode:
             command += [
                 f"--cni-cache-dir={self.results.parent}",
                 f"--cni-conf-dir={self.results.parent}/net.d",
+                f"--wireguard-dir={self.results.parent}/wireguard",
             ]
             self.agent = Process(self.kube.directory, "node-network", command)
             closing.callback(lambda: self.agent.process and self.agent.kill())

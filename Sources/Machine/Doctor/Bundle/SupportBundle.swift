@@ -7,6 +7,7 @@ internal import MachineService
 package import MachineState
 internal import Primitives
 internal import Programs
+internal import WireGuard
 
 /// The file of `tern doctor --bundle`. It is plain text, so that its owner can read it before passing it on.
 ///
@@ -90,6 +91,7 @@ package enum SupportBundle {
       ("serviceNetworks", settings?.serviceNetworks.commaSeparated),
       ("networkMode", settings?.networkMode.rawValue), ("loadBalancerPool", settings?.loadBalancerPool),
       ("podsOnMasters", settings?.podsOnMasters.rawValue),
+      ("podEncryption", settings?.podEncryption.rawValue),
     ]
     return fields.compactMap { name, value in value.map { "\(name): \($0)" } }
   }

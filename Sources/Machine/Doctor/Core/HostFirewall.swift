@@ -1,6 +1,7 @@
 internal import HostNetworking
 internal import KubeObject
 internal import MachineState
+internal import WireGuard
 
 /// Ports of this machine that one address or network has to reach.
 struct PortOpening: Sendable, Equatable {
@@ -38,6 +39,8 @@ struct PortOpening: Sendable, Equatable {
       let peers = (cluster.networkMode == .vxlan ? links.map(\.text) : []) + distant.map(\.text)
       openings += peers.map { opening($0, "udp", cluster.vxlanPort) }
     }
+    // It responds only to its peers, which may be behind NAT.
+    if cluster.podEncryption != .off { openings.append(opening(nil, "udp", PodEncryption.port)) }
     guard machine.kind.hasMember else { return openings }
     let (api, client) = (MachineLayout.apiServerPort, MachineLayout.storeClientPort)
     let floating = MachineLayout.floatingPort

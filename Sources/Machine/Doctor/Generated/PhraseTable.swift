@@ -134,6 +134,7 @@ let phraseTable = """
   Unless it accepts the pods' traffic already add these rules and save them in /etc/nftables.conf
   Unless it is joining now run its tern join --master again
   Unless it is running complete it
+  Unless it still runs repeat this on a master or give off
   Unless its command is running complete it
   Unless other rules allow them open them
   Until it is deleted no add-on is applied
@@ -184,6 +185,7 @@ let phraseTable = """
   and has another UUID or machine ID
   and is kept
   and keeps trying
+  and name it
   and no link to
   and no majority has agreed so far Start any member that is
   and no response from
@@ -211,6 +213,7 @@ let phraseTable = """
   backups are no longer scheduled as after a restore
   because its name does not end in conf
   because its settings have changed
+  between the two machines If both are behind NAT forward a port to one
   between the two machines in their firewalls and on the way
   bootstrapping a new cluster with a majority of its members
   but small ones do
@@ -339,6 +342,7 @@ let phraseTable = """
   does not exist
   does not respond at all
   does not respond to ICMP through VXLAN so its pods may be cut off
+  does not respond to ICMP through WireGuard so its pods may be cut off
   down so that it can decide
   drops packets by default
   enlarge --cluster-cidr or delete nodes
@@ -346,6 +350,7 @@ let phraseTable = """
   eviction is suspended while most nodes are unhealthy
   eviction resumes
   exceeds the claim limit of
+  exchanges no pod traffic with other nodes because it
   expected a line such as '2222 tcp 0.0.0.0 168h'
   expires in
   failed to close the WAL
@@ -495,6 +500,7 @@ let phraseTable = """
   keyspace defragmented
   keyspace integrity check passed
   known by
+  kubectl annotate node NAME
   kubectl annotate node NAME tern.dev/watched=false
   kubectl label node NAME
   kubectl logs and exec fail until this machine uses the cloud's InternalIP
@@ -575,6 +581,10 @@ let phraseTable = """
   plugins in unprivileged containers may not work
   pod CIDR
   pod network
+  pod traffic between the nodes goes through WireGuard
+  pod traffic is no longer encrypted
+  pod traffic is not encrypted yet because turning that on has not finished
+  pod traffic leaves only through WireGuard
   pods are open until the NetworkPolicies are known
   pods because their node
   pods do not wait for the images of
@@ -683,6 +693,7 @@ let phraseTable = """
   tern recover --snapshot on a master See docs/operate/arbiter.md
   tern recover --yes
   tern reset --yes
+  tern settings --pod-encryption on
   tern settings takes either with --address or --endpoint
   tern undrain
   tern-watchdog is enabled but this node has not promised to fence itself
@@ -709,6 +720,7 @@ let phraseTable = """
   the certificate
   the chain
   the cluster cannot store it
+  the cluster encrypts pod traffic but on this machine
   the cluster has never been backed up
   the cluster has not been read yet until an API server responds its names
   the cluster has not been read yet until an API server responds process
@@ -796,6 +808,7 @@ let phraseTable = """
   this server serves watches again
   though one is due every
   through VXLAN but small ones do
+  through WireGuard but small ones do
   timedatectl set-ntp true
   to an older copy Start all members those whose data differs from the majority's then stop
   to any port

@@ -148,6 +148,7 @@ struct MasterUpkeep: Sendable {
     let (namespace, name) = (ClusterInfo.namespace, ClusterInfo.name)
     let selection = try await ObjectSelection(.configMaps, namespace: namespace, name: name, client)
     guard let present = selection.items.first else { return selection }
+    if try await machine.publishEncryption(expecting: settings, in: present, client) { return selection }
     if let info = try ServerLists.publishing(settings.apiServers, in: present) {
       _ = try await client.raw(
         "PUT", RequestText.path(.configMaps, namespace: namespace, name: name), body: info.encoded())

@@ -3,6 +3,7 @@ package import HostNetworking
 package import KubeClient
 package import KubeObject
 package import MachineState
+package import WireGuard
 
 /// The flags of `tern init` that concern the whole cluster. Nil keeps the default, or what a backup has.
 package struct SettingsChoice: Sendable {
@@ -14,6 +15,7 @@ package struct SettingsChoice: Sendable {
   package var secondaryPodNetwork: CIDR?
   package var secondaryServiceNetwork: CIDR?
   package var networkMode: NetworkMode?
+  package var podEncryption: PodEncryption?
   package var loadBalancerPool: String?
   package var podsOnMasters: ClusterSettings.PodsOnMasters?
   package var certificateLifetime: Duration?
@@ -35,6 +37,7 @@ package struct SettingsChoice: Sendable {
     }
     chooseRanges(for: &settings, isNew: base.masters.isEmpty)
     settings.networkMode = networkMode ?? base.networkMode
+    settings.podEncryption = podEncryption ?? (base.podEncryption == .on ? .on : .off)
     settings.loadBalancerPool = loadBalancerPool ?? base.loadBalancerPool
     if base.masters.isEmpty { settings.nodeLoadBalancers = true }
     if hasExternalCloudProvider, !base.hasExternalCloudProvider {
@@ -70,6 +73,9 @@ package struct SettingsChoice: Sendable {
     let own = settings.masters[0].address
     if floatingAddress != nil, externalEndpoint != nil {
       return "give either --address or --endpoint"
+    }
+    if settings.podEncryption == .on, settings.networkMode == .external {
+      return SettingsRequest.externalNetwork
     }
     if let floating = settings.floatingAddress,
       floating == own || floating.family != own.family || !floating.isGlobalUnicast

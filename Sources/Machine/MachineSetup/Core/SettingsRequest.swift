@@ -1,7 +1,9 @@
 internal import Host
+internal import HostNetworking
 package import KubeClient
 package import KubeObject
 package import MachineState
+package import WireGuard
 
 /// The flags of `tern settings`, and the settings that they lead to. Nil keeps a setting.
 package struct SettingsRequest: Sendable {
@@ -36,6 +38,8 @@ package struct SettingsRequest: Sendable {
   }
 
   package static let maxNames = 64
+  static let externalNetwork =
+    "--pod-encryption needs Tern's own pod network, and the network mode is external. Encrypt with your plugin instead."
   private static let maxFlags = 256
   /// They wire a master's servers to each other, or must agree with a setting.
   private static let wiring: Set = [
@@ -51,6 +55,8 @@ package struct SettingsRequest: Sendable {
   /// Empty for none.
   package var loadBalancerPool: String?
   package var nodeLoadBalancers: Bool?
+  /// On or off.
+  package var podEncryption: PodEncryption?
   package var apiNames: [String]?
   package var endpoint: Endpoint?
   package var dropsOldAddress = false
@@ -60,9 +66,12 @@ package struct SettingsRequest: Sendable {
 
   package init() {}
 
-  /// Applies all but the endpoint and the flags, which need several steps. Throws unless all of the request can work.
+  /// Applies all but the endpoint, the flags and encryption, which need several steps. Throws unless all of the request can work.
   /// `link` is the network of this master's address.
   func begun(on present: ClusterSettings, link: CIDR?) throws(CommandFailure) -> ClusterSettings {
+    guard podEncryption != .on || present.networkMode != .external else {
+      throw CommandFailure(Self.externalNetwork, status: .usage)
+    }
     var settings = present
     settings.podsOnMasters = podsOnMasters ?? settings.podsOnMasters
     if let loadBalancerPool { settings.loadBalancerPool = loadBalancerPool.isEmpty ? nil : loadBalancerPool }

@@ -8,6 +8,7 @@ internal import MachineService
 package import MachineState
 internal import NIOCore
 internal import NIOPosix
+internal import WireGuard
 
 /// `tern settings`: carries out a `SettingsRequest`, and waits until the masters have followed.
 package struct SettingsChange: Sendable {
@@ -19,10 +20,10 @@ package struct SettingsChange: Sendable {
   /// A master tries for 90 s, and may need as long to go back.
   private static let turnTimeout = Duration.seconds(200)
 
-  /// Whether to switch to an endpoint that does not respond to this master.
+  /// Whether to switch to an endpoint that does not respond to this master, and to go on without a machine.
   package var isForced = false
   private let request: SettingsRequest
-  private let machine: Machine
+  let machine: Machine
   private let check: FlagCheck
 
   package init(_ request: SettingsRequest, on machine: Machine, check: @escaping FlagCheck = { _, _ in nil })
@@ -34,20 +35,25 @@ package struct SettingsChange: Sendable {
   package func run() async throws -> ClusterSettings {
     try await machine.withStore { store in
       let hasFlags = !(request.addedFlags + request.removedFlags).isEmpty || request.evictionDelay != nil
-      guard hasFlags || request.endpoint != nil else { return try await begin(store) }
+      guard hasFlags || request.endpoint != nil || request.podEncryption == .on else {
+        let settings = try await begin(store)
+        // The way back to a working network must not wait for a lock.
+        return request.podEncryption == nil ? settings : try await changeEncryption(to: .off, store)
+      }
       // An upgrade or a removal must not take down a second master meanwhile.
       return try await MaintenanceLock.holding(
         as: "`tern settings` on \(machine.configuration.name)", in: store
       ) { _ in
         var settings = try await begin(store)
         if request.endpoint != nil { settings = try await changeEndpoint(from: settings, store) }
+        if let state = request.podEncryption { settings = try await changeEncryption(to: state, store) }
         return hasFlags ? try await changeFlags(store) : settings
       }
     }
   }
 
   @discardableResult
-  private func update(_ store: EtcdClient, _ change: (inout ClusterSettings) throws -> Void) async throws
+  func update(_ store: EtcdClient, _ change: (inout ClusterSettings) throws -> Void) async throws
     -> ClusterSettings
   {
     try await SettingsStore(store).update { present in
