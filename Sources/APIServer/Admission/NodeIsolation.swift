@@ -101,9 +101,11 @@ struct NodeIsolation {
     if let key = reservedAnnotations.first(where: { new.annotations[$0] != old.annotations[$0] }) {
       return "modify the annotation \(key)"
     }
-    // It switches the machine off. The machine removes it when it has booted again.
-    if let request = new.annotations[PowerKey.request], request != old.annotations[PowerKey.request] {
-      return "set the annotation \(PowerKey.request)"
+    // The first switches the machine off, and the second keeps its pods from being evicted. It removes both itself.
+    for key in [PowerKey.request, PowerKey.shutdown] {
+      if let value = new.annotations[key], value != old.annotations[key] {
+        return "set the annotation \(key)"
+      }
     }
     // Upgrades, the doctor and the rotation of the CAs leave out a Node with this label.
     if let value = new.labels[WellKnownKey.simulated], value != old.labels[WellKnownKey.simulated] {

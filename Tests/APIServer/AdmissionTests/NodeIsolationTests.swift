@@ -44,6 +44,7 @@ struct NodeIsolationTests {
     ("metadata: {annotations: {tern.dev/machine-state: removed}}", "tern.dev/machine-state"),
     ("metadata: {annotations: {tern.dev/restart-request: a}}", "tern.dev/restart-request"),
     ("metadata: {annotations: {tern.dev/power-request: a}}", "tern.dev/power-request"),
+    ("metadata: {annotations: {tern.dev/shutdown: a}}", "tern.dev/shutdown"),
     ("metadata: {annotations: {tern.dev/fencing-request: a}}", "tern.dev/fencing-request"),
     ("metadata: {labels: {tern.dev/simulated: 'true'}}", "tern.dev/simulated"),
     ("metadata: {labels: {tern.dev/silent: 'true'}}", "tern.dev/silent"),
