@@ -47,7 +47,8 @@ struct RebootCommand: AsyncParsableCommand {
   var abort = false
 
   @Option(
-    help: ArgumentHelp("Time for each drain, and for each machine to come back.", valueName: "duration"))
+    help: ArgumentHelp(
+      "Time for each drain, for each machine to come back, and for a fault to pass.", valueName: "duration"))
   var timeout: DurationArgument = 600
 
   @Option(name: .shortAndLong, help: ArgumentHelp("Output format.", valueName: "format"))

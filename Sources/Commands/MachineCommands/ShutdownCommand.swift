@@ -63,8 +63,8 @@ struct ShutdownCommand: AsyncParsableCommand {
         preview.report.error.map { "warning: \($0)" } ?? "All of them will be switched off.")
       try Confirmation.ask()
     }
-    // The session may end before this machine does.
-    signal(SIGHUP, SIG_IGN)
+    // The session may end before this machine does, and half a shutdown would leave machines without their pods.
+    for number in [SIGHUP, SIGINT] { signal(number, SIG_IGN) }
     Signals.ignoreBrokenPipes()
     var shutdown = ClusterShutdown(on: machine, timeout: timeout.duration)
     await shutdown.run()

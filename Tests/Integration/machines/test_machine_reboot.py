@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from machine_cluster import ETCDCTL
+from machine_cluster import ETCDCTL, address_of
 from maintenance import (
     annotations,
     cordoned,
@@ -24,7 +24,9 @@ from steady_requests import without_failure
 pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(1500)]
 
 FIRST = "master-1"
-BALANCED = ("10.0.0.200", 80)
+NODE_PORT = 30080
+# The drains have to move its address.
+POOL = "--load-balancer-pool 10.0.0.200"
 # The directory gets a small file system of its own.
 FILL_DISK = """
     mkdir /run/disk; mount -t tmpfs -o size=400m tmpfs /run/disk; cp -a /var/lib/tern/. /run/disk
@@ -40,13 +42,14 @@ REPAIR_DISK = """
 
 def deploy_balanced_application(cluster):
     deploy_application(cluster)
-    cluster.kubectl("""patch service/steady --patch '{"spec": {"type": "LoadBalancer"}}'""")
+    spec = {"type": "LoadBalancer", "ports": [{"port": 80, "nodePort": NODE_PORT}]}
+    cluster.kubectl(f"patch service/steady --patch '{json.dumps({'spec': spec})}'")
     cluster.kubectl("wait service/steady --for=condition=tern.dev/AddressHeld --timeout=2m")
 
 
 @pytest.fixture(scope="module")
 def shared():
-    with PoweredCluster(masters=3, nodes=2, init_flags=f"--load-balancer-pool {BALANCED[0]}") as cluster:
+    with PoweredCluster(masters=3, nodes=2, init_flags=POOL) as cluster:
         deploy_balanced_application(cluster)
         yield cluster
 
@@ -69,8 +72,24 @@ def wait_until_finished(cluster):
     wait_until_whole(cluster)
 
 
+class NodePortClient(ServiceClient):
+    """Enters through the first master and, when that reboots, through the second, as a load balancer would.
+
+    A LoadBalancer address of the pool does not do: its move breaks the connections that are open just then.
+    """
+
+    def __init__(self, cluster):
+        super().__init__((address_of(FIRST), NODE_PORT))
+        self.cluster = cluster
+
+    def step(self):
+        if FIRST in self.cluster.asked("reboot"):
+            self.address = (address_of("master-2"), NODE_PORT)
+        super().step()
+
+
 def serving(cluster):
-    return without_failure([(cluster.hosts.switch.pid, ServiceClient(BALANCED))])
+    return without_failure([(cluster.hosts.switch.pid, NodePortClient(cluster))])
 
 
 def interrupt(cluster, host, arguments, at):
@@ -183,6 +202,20 @@ def test_a_budget_stops_the_round_which_can_be_given_up(cluster):
     cluster.kubectl(budget % 1)
 
 
+def test_a_command_that_was_paused_does_not_bring_back_a_round_that_was_given_up(cluster):
+    command = cluster.hosts.start(FIRST, "echo $$ >pid; exec tern reboot node-1 node-2")
+    next(line for line in command.stdout if line.startswith("Waiting for node-1"))
+    cluster.hosts.run([FIRST], "kill -STOP $(cat pid)")
+    until(lambda: ("on", "node-1") in cluster.events)
+    until(lambda: "node-1" not in annotations(cluster, "tern.dev/power-request"))
+    tern(cluster, "master-2", "reboot --abort")
+
+    cluster.hosts.run([FIRST], "kill -CONT $(cat pid)")
+
+    assert "another command has changed the round" in command.communicate(timeout=120)[0]
+    assert (cluster.asked("reboot"), stored_round(cluster)) == (["node-1"], {})
+
+
 def test_a_machine_that_was_drained_or_cordoned_stays_so(cluster):
     cluster.kubectl("cordon node-1")
     tern(cluster, FIRST, "drain master-3")
@@ -243,7 +276,7 @@ def test_fewer_than_three_masters_are_rebooted_only_with_force(masters):
 
 
 def test_two_masters_and_an_arbiter_are_rebooted_and_switched_off():
-    flags = f"--pods-on-masters always --load-balancer-pool {BALANCED[0]}"
+    flags = f"--pods-on-masters always {POOL}"
     with PoweredCluster(masters=2, arbiter=True, init_flags=flags) as small:
         deploy_balanced_application(small)
 

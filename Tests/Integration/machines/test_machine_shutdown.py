@@ -114,11 +114,11 @@ def test_a_dead_master_and_a_node_that_is_cut_off_hold_nothing_up(cluster):
         cluster.power_on(host)
     # It finds the mark of a shutdown for its present boot, and stays on.
     until(lambda: states(tern(cluster, FIRST, "shutdown --dry-run"))["node-2"] == "ready")
+    wait_until_whole(cluster)
     assert "node-2" not in cluster.asked("poweroff")
-    cluster.kubectl("annotate node node-2 tern.dev/shutdown-")
 
 
-def test_the_machines_go_on_without_the_command_and_the_quorum(cluster):
+def test_the_machines_go_on_without_the_command_and_the_quorum_and_after_a_crash(cluster):
     command = cluster.hosts.start(FIRST, "echo $$ >pid; exec tern shutdown --yes")
     accepted = (line for line in command.stdout if "has accepted" in line)
     for _ in cluster.machines:
@@ -127,6 +127,7 @@ def test_the_machines_go_on_without_the_command_and_the_quorum(cluster):
     cluster.kill(FIRST, command)
     cluster.cut_power("master-2")
     cluster.cut_power("master-3")
+    cluster.hosts.run([FIRST], "systemctl kill --signal=KILL tern; systemctl start tern")
 
     start = time.monotonic()
     cluster.wait_until_off(cluster.machines)
@@ -167,15 +168,18 @@ def test_all_masters_may_call_it_at_once_and_a_pod_that_hangs_delays_it_only_unt
 def test_a_node_that_cannot_power_off_starts_its_pods_again(cluster):
     cluster.hosts.run(["node-1"], "rm /run/powered")
 
+    start = time.monotonic()
     report = tern(cluster, FIRST, "shutdown --yes")
 
     assert states(report)["node-1"] == "failed" and "could not switch itself off" in report["error"]
+    # The masters would wait 90 s for a node that is still stopping.
+    until(lambda: len(cluster.asked("poweroff")) == 4)
+    assert time.monotonic() - start < 85
     cluster.wait_until_off([*cluster.masters, "node-2"])
     cluster.hosts.run(["node-1"], "touch /run/powered")
     for host in sorted(cluster.off):
         cluster.power_on(host)
     until(lambda: cluster.kubectl("wait pods --all --for=condition=Ready --timeout=10s"))
-    cluster.kubectl("annotate node node-1 tern.dev/shutdown- tern.dev/power-request-")
 
 
 def test_a_stored_request_is_void_after_a_minute_a_restart_or_a_boot(cluster):
@@ -203,4 +207,3 @@ def test_a_stored_request_is_void_after_a_minute_a_restart_or_a_boot(cluster):
     until(lambda: "node-2" not in annotations(cluster, "tern.dev/power-request"))
 
     assert cluster.asked("poweroff") == ["node-2"]
-    cluster.kubectl("annotate node node-1 tern.dev/power-request-")

@@ -60,18 +60,30 @@ private func node(_ annotations: [String: String], readyIn boot: String? = nil) 
     #expect(PowerRequest("poweroff b t first 90")?.action == .powerOff(goesLast: false, seconds: 90))
   }
 
-  @Test func `the mark of a shutdown goes only when the next boot is ready`() {
-    func removals(after boot: String, readyIn ready: String?) -> [String] {
-      let annotations = [
-        PowerKey.report: state.report.text, PowerKey.shutdown: boot, PowerKey.request: "reboot \(boot) t",
-      ]
-      return state.changes(to: node(annotations, readyIn: ready)).filter { $0.value == nil }.keys.sorted()
-    }
+  private mutating func removals(marked boot: String, readyIn ready: String?, at time: Int = 100) -> [String]
+  {
+    let marked = node([PowerKey.report: state.report.text, PowerKey.shutdown: boot], readyIn: ready)
+    return state.changes(to: marked, at: .seconds(time)).filter { $0.value == nil }.keys.sorted()
+  }
 
-    #expect(removals(after: "b1", readyIn: "b1") == [])
-    #expect(removals(after: "b0", readyIn: nil) == [PowerKey.request])
-    #expect(removals(after: "b0", readyIn: "b0") == [PowerKey.request])
-    #expect(removals(after: "b0", readyIn: "b1") == [PowerKey.request, PowerKey.shutdown])
+  @Test mutating func `the mark of a shutdown goes when the next boot is ready`() {
+    let found = [nil, "b0", "b1"].map { (ready: String?) in removals(marked: "b0", readyIn: ready) }
+
+    #expect(found == [[], [], [PowerKey.shutdown]])
+  }
+
+  @Test mutating func `the mark of a shutdown that has missed the machine goes with its tickets`() {
+    let found = [100, 160, 161].map { (time: Int) in removals(marked: "b1", readyIn: "b1", at: time) }
+
+    #expect(found == [[], [], [PowerKey.shutdown]])
+  }
+
+  @Test mutating func `a request that was not accepted is removed`() {
+    let void = node([PowerKey.report: state.report.text, PowerKey.request: "poweroff b1 old first 60"])
+
+    let changes = state.changes(to: void, at: .seconds(100))
+
+    #expect(changes == [PowerKey.request: String?.none])
   }
 
   @Test mutating func `masters wait for a machine until it has stopped, has failed or is lost`() {

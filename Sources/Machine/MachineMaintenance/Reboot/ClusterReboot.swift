@@ -24,17 +24,18 @@ package struct ClusterReboot {
     package init() {}
   }
 
-  /// How long machines have to respond, and to be healthy, before a step.
-  private static let checkTime = Duration.seconds(20)
+  /// How long machines have at first to respond, and to be healthy.
+  private static let checkTime = Duration.seconds(30)
 
   private let calls: RebootCalls
   private let options: Options
   private var round: RebootRound
   private var report = RebootReport()
   private var leader: String?
-  /// Whether the store has the round.
-  private var hasBegun: Bool
+  /// What this command has last read from the store, or written there.
+  private var stored: RebootRound?
 
+  private var hasBegun: Bool { stored != nil }
   private var own: String { calls.machine.configuration.name }
   private var entries: [RebootRound.Entry] { round.ordered(own: own, leader: leader) }
 
@@ -96,7 +97,7 @@ package struct ClusterReboot {
   }
 
   private init(_ calls: RebootCalls, _ options: Options, _ unfinished: RebootRound?) {
-    (self.calls, self.options, hasBegun) = (calls, options, unfinished != nil)
+    (self.calls, self.options, stored) = (calls, options, unfinished)
     round = unfinished ?? RebootRound(recovery: 0, names: options.names.sorted(), entries: [])
   }
 
@@ -108,7 +109,8 @@ package struct ClusterReboot {
       if let lock { try await reboot.carryOut(holding: lock) } else { try await reboot.checkAll() }
     } catch {
       let stop = reboot.hasBegun && lock != nil ? "\n" + reboot.remedy : "\nNothing was changed."
-      reboot.report.error = error.explanation + stop
+      let isTakenOver = (error as? CommandFailure)?.status == .busy
+      reboot.report.error = error.explanation + (isTakenOver ? "" : stop)
     }
     reboot.report.list(reboot.entries)
     return reboot.report
@@ -193,8 +195,7 @@ package struct ClusterReboot {
       }
     }
     try await checkAll()
-    try await calls.rounds.write(round)
-    hasBegun = true
+    try await save()
     while let entry = entries.first(where: \.isOpen) {
       try await reboot(entry, holding: lock)
       guard round[entry.name]?.isOpen == true else { continue }
@@ -217,6 +218,7 @@ package struct ClusterReboot {
     try await awaitReturn(of: entry)
     // With two masters, it has expired.
     try await lock.confirm()
+    try await save()
     try await calls.restore(round[name] ?? entry, by: deadline(for: name))
     try await save(name) { $0.state = .done }
     StandardError.print("\(name) is back after \((ContinuousClock.now - began).components.seconds) s")
@@ -229,7 +231,9 @@ package struct ClusterReboot {
     func needsRequest(_ facts: RebootFacts) -> Bool {
       !facts.hasRebooted(entry) && !(wasRequested && facts.isGoingDown(name))
     }
-    let (facts, problems) = try await calls.survey([name], for: Self.checkTime) { [round, options] facts in
+    // Nobody may be there to run the command again after a passing fault.
+    let limit = max(options.timeout, Self.checkTime)
+    let (facts, problems) = try await calls.survey([name], for: limit) { [round, options] facts in
       needsRequest(facts) ? facts.problems(rebooting: [name], in: round, isForced: options.isForced) : []
     }
     try refuse(problems)
@@ -269,8 +273,9 @@ package struct ClusterReboot {
     if round[own]?.returnsAlone != true { try await save(own) { $0.returnsAlone = true } }
     let node = NodeDrain(name: own, client: calls.client)
     try await Retry.run("this machine's service", timeout: Self.checkTime) {
-      guard try await node.read().powerReport?.progress == nil else { return }
-      throw CommandFailure("it has not accepted the request")
+      let found = try await node.read().powerReport
+      guard found?.progress == nil else { return }
+      throw CommandFailure(found?.failure ?? "it has not accepted the request")
     }
   }
 
@@ -321,6 +326,12 @@ package struct ClusterReboot {
 
   private mutating func save(_ name: String, _ change: (inout RebootRound.Entry) -> Void) async throws {
     round.update(name, change)
-    try await calls.rounds.write(round)
+    try await save()
+  }
+
+  /// Without a change, it confirms that the round is still this command's.
+  private mutating func save() async throws {
+    try await calls.rounds.write(round, replacing: stored)
+    stored = round.isFinished ? nil : round
   }
 }

@@ -39,8 +39,9 @@ struct RebootCalls {
   func survey(
     _ names: [String], for limit: Duration, judge: (RebootFacts) -> [RebootFacts.Problem]
   ) async throws -> (facts: RebootFacts, problems: [RebootFacts.Problem]) {
-    let deadline = ContinuousClock.now + limit
-    var (asked, nextRequest) = ([String](), ContinuousClock.now)
+    let start = ContinuousClock.now
+    let deadline = start + limit
+    var (asked, nextRequest, shown) = ([String](), start, Set<String>())
     while true {
       do {
         if ContinuousClock.now >= nextRequest {
@@ -55,6 +56,10 @@ struct RebootCalls {
         let problems = judge(facts)
         if !problems.contains(where: \.mayPass) || ContinuousClock.now >= deadline {
           return (facts, problems)
+        }
+        guard ContinuousClock.now - start > Self.askingInterval else { continue }
+        for line in problems.map({ "  \($0.machine): \($0.message)" }) where shown.insert(line).inserted {
+          StandardError.print(line)
         }
       } catch {
         guard ContinuousClock.now < deadline else {

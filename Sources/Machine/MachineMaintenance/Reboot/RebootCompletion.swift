@@ -50,8 +50,9 @@ package enum RebootCompletion {
         return
       }
       try await calls.restore(entry, by: DrainDeadline(after: .seconds(60), remedy: "See `tern doctor`."))
+      let previous = round
       round.update(name) { $0.state = .done }
-      try await calls.rounds.write(round)
+      try await calls.rounds.write(round, replacing: previous)
       machine.logger.notice("this machine is back from `tern reboot`")
     }
   }

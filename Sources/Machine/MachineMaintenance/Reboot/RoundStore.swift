@@ -14,9 +14,11 @@ struct RoundStore {
   let client: EtcdClient
 
   /// Returns nil if no round is unfinished.
-  func read() async throws -> RebootRound? {
-    guard let stored = try await client.get(Self.key) else { return nil }
-    guard let round = try? JSONDecoder().decode(RebootRound.self, from: stored.value),
+  func read() async throws -> RebootRound? { try await decode(client.get(Self.key)?.value) }
+
+  private func decode(_ value: Data?) async throws -> RebootRound? {
+    guard let value else { return nil }
+    guard let round = try? JSONDecoder().decode(RebootRound.self, from: value),
       round.entries.count(where: \.isUnderWay) <= 1
     else {
       throw CommandFailure(
@@ -26,11 +28,25 @@ struct RoundStore {
     return try await SettingsStore(client).read()?.recovery == round.recovery ? round : nil
   }
 
-  /// Removes a round that is finished.
-  func write(_ round: RebootRound) async throws {
-    guard !round.isFinished else { return try await remove() }
+  /// Removes a round that is finished. Throws unless the store has `previous`: a command that was paused has lost the
+  /// lock, and must not bring back a round that was given up or changed meanwhile.
+  func write(_ round: RebootRound, replacing previous: RebootRound?) async throws {
     let value = try JSONEncoder().encode(round)
-    try await retry(upTo: Self.patience) { _ = try await client.put(Self.key, value) }
+    let isWritten: Bool = try await retry(upTo: Self.patience) {
+      let stored = try await client.get(Self.key)
+      let present = try await decode(stored?.value)
+      // The response to an earlier attempt may have been lost.
+      if present == (round.isFinished ? nil : round) { return true }
+      guard present == previous else { return false }
+      guard round.isFinished else {
+        return try await client.put(Self.key, value, ifUnchangedSince: stored?.modRevision ?? 0)
+      }
+      _ = try await client.delete(Self.key)
+      return true
+    }
+    guard isWritten else {
+      throw CommandFailure("another command has changed the round, or given it up.", status: .busy)
+    }
   }
 
   func remove() async throws {

@@ -11,7 +11,9 @@ internal import MachineUpgrade
 /// It takes no lock and refuses nothing, because a battery does not wait. The machines keep the order by themselves, so
 /// once they have their requests, neither the end of this command nor the loss of the quorum stops them.
 package struct ClusterShutdown {
-  /// For the API to work, which outlasts an election, and then for the machines to respond.
+  /// It outlasts an election on busy machines. Giving up too early would leave all others running.
+  private static let apiPatience = Duration.seconds(20)
+  /// For the machines to respond. One that responds later is still asked, while the masters are on.
   private static let patience = Duration.seconds(10)
   private static let pause = Duration.milliseconds(300)
 
@@ -29,7 +31,8 @@ package struct ClusterShutdown {
     let masters = (try? ClusterSettings.load(machine.layout).masters.map(\.name)) ?? []
     plan = ShutdownPlan(
       masters: Set(masters + [machine.configuration.name]),
-      reportRequest: String(UInt64.random(in: 0...UInt64.max), radix: 16))
+      reportRequest: String(UInt64.random(in: 0...UInt64.max), radix: 16),
+      knownBoots: MachinePower.bootID.map { [machine.configuration.name: $0] } ?? [:])
   }
 
   /// Finds out which machines would go off.
@@ -61,7 +64,7 @@ package struct ClusterShutdown {
     guard switchesOwnMachineOff else { return }
     StandardError.print("Switching this machine off without its service")
     var power = MachinePower(logger: machine.logger)
-    await power.withdrawPromise(until: .now + (end - .now) / 2)
+    await power.withdrawPromise(within: end - ContinuousClock.now)
     try await power.stopPods(until: end)
     do { try await power.powerOff() } catch {
       await power.resume()
@@ -74,7 +77,7 @@ package struct ClusterShutdown {
     do {
       try await machine.withAPI { client in
         var client = client
-        (client.timeout, client.waitsToRetry) = (.seconds(3), false)
+        (client.timeout, client.waitsToRetry) = (.seconds(5), false)
         try await body(&self, client)
       }
     } catch {
@@ -83,9 +86,9 @@ package struct ClusterShutdown {
     report.machines = plan.entries
   }
 
-  /// Throws when the API has failed for `patience`.
+  /// Throws when the API has failed for `apiPatience`.
   private mutating func look(_ client: KubeClient) async throws {
-    let deadline = ContinuousClock.now + Self.patience
+    let deadline = ContinuousClock.now + Self.apiPatience
     while true {
       do {
         plan.observe(try await client.machineNodes())

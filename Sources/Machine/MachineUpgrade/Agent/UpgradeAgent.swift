@@ -44,6 +44,7 @@ package struct UpgradeAgent {
 
   /// Returns true if the machine is to restart, and false when the server has ended the watch.
   private mutating func watch(_ client: KubeClient) async throws -> Bool {
+    if try await power.resume(client) == .restart { return true }
     let name = machine.configuration.name
     let path = RequestText.path(.nodes, namespace: "", name: name)
     let events = try await client.stream(
@@ -51,7 +52,12 @@ package struct UpgradeAgent {
       query: ListOptions(fieldSelector: "metadata.name=" + name).query + [("watch", "true")],
       accept: "application/json")
     // An event may be old by now, and its request withdrawn, so it only prompts a read.
-    while try await events.next() != nil {
+    while true {
+      if power.needsReview {
+        try await Task.sleep(for: Self.backoff.initial * 2)
+      } else if try await events.next() == nil {
+        return false
+      }
       let installed = await program.version()
       let node = try await client.raw("GET", path).json()
       // This comes first, so a response to a report request without it is that of an earlier release.
@@ -68,6 +74,5 @@ package struct UpgradeAgent {
       // This bounds the rate if two machines have one name, and overwrite each other's reports.
       try await Task.sleep(for: Self.backoff.initial)
     }
-    return false
   }
 }

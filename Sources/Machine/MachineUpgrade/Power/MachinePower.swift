@@ -21,8 +21,10 @@ package struct MachinePower {
 
   package init(logger: Logger) { self.logger = logger }
 
-  /// The watchdog withdraws its fencing promise when it stops. It needs the API for that.
-  package mutating func withdrawPromise(until deadline: ContinuousClock.Instant) async {
+  /// The watchdog withdraws its fencing promise when it stops. It needs the API for that, and keeps trying when
+  /// this has stopped waiting. `limit` is the time for the whole shutdown, most of which belongs to the pods.
+  package mutating func withdrawPromise(within limit: Duration) async {
+    let deadline = ContinuousClock.now + min(limit / 6, .seconds(10))
     func systemctl(_ words: String...) async throws {
       let timeout = max(deadline - .now, .seconds(1))
       try await Program("systemctl").run(words + [Self.watchdogUnit], timeout: timeout)

@@ -25,6 +25,12 @@ struct PowerAgent {
   /// Unlike the uptime, this clock runs on while the machine is suspended.
   private let origin = ContinuousClock.now
 
+  /// Has an accepted request to power off and the uptime in seconds, for a service that restarts in the middle.
+  private var acceptedFile: String { machine.layout.runDirectory + "/poweroff" }
+
+  /// Whether `follow` has something to do later, even if the Node does not change.
+  var needsReview: Bool { state?.markedSince != nil }
+
   init(machine: Machine) {
     self.machine = machine
     state = MachinePower.bootID.map(PowerState.init(boot:))
@@ -35,6 +41,10 @@ struct PowerAgent {
   {
     let (node, time) = (Node(json), ContinuousClock.now - origin)
     if let action = state?.accept(node.powerRequest, at: time) {
+      if action != .reboot, let request = node.powerRequest {
+        let text = "\(request.text)\n\(Clocks.uptime.components.seconds)"
+        try? SmallFile.replace(acceptedFile, with: Array(text.utf8), mode: 0o600)
+      }
       return try await carryOut(action, client)
     }
     if let request = UpgradeAnnotations(node: json).reportRequest, request != state?.report.response {
@@ -43,10 +53,21 @@ struct PowerAgent {
       let ticket = String(UInt64.random(in: 0...UInt64.max), radix: 16)
       state?.respond(to: request, ticket: ticket, obstacle: obstacle, at: time)
     }
-    if let changes = state?.changes(to: node), !changes.isEmpty {
+    if let changes = state?.changes(to: node, at: time), !changes.isEmpty {
       try await client.annotate(node: node.name, changes)
     }
     return .goOn
+  }
+
+  /// Goes on with a request that an earlier start of the service has accepted in this boot. It needs no API.
+  mutating func resume(_ client: KubeClient) async throws -> Outcome {
+    let lines = ((try? SmallFile.readText(acceptedFile)) ?? "").split(separator: "\n").map(String.init)
+    guard lines.count == 2, let request = PowerRequest(lines[0]), request.boot == state?.report.boot,
+      case .powerOff(let goesLast, let seconds) = request.action, let accepted = UInt32(lines[1])
+    else { return .goOn }
+    state?.report.progress = .stopping
+    let remaining = seconds - (Int(Clocks.uptime.components.seconds) - Int(accepted))
+    return try await carryOut(.powerOff(goesLast: goesLast, seconds: min(max(remaining, 1), seconds)), client)
   }
 
   private func obstacle() async -> String? {
@@ -63,7 +84,7 @@ struct PowerAgent {
   private mutating func carryOut(_ action: PowerRequest.Action, _ client: KubeClient) async throws -> Outcome
   {
     var client = client
-    (client.timeout, client.waitsToRetry) = (.seconds(3), false)
+    (client.timeout, client.waitsToRetry) = (.seconds(5), false)
     var power = MachinePower(logger: machine.logger)
     await publish(client)
     do {
@@ -85,6 +106,7 @@ struct PowerAgent {
       state?.report.failure = error.explanation
       await publish(client)
       guard action != .reboot else { return .goOn }
+      try? DurableFile.remove(acceptedFile)
       await power.resume()
       // A kubelet that has shut down starts no pod.
       return .restart
@@ -97,7 +119,7 @@ struct PowerAgent {
   ) async throws {
     let start = ContinuousClock.now
     let (middle, end) = (start + limit / 2, start + limit)
-    await power.withdrawPromise(until: middle)
+    await power.withdrawPromise(within: limit)
     // The nodes' volumes may need controllers that run on the masters.
     if goesLast { try await waitForOthers(last: false, until: middle, client) }
     try await power.stopPods(until: goesLast ? end : middle)

@@ -39,6 +39,16 @@ import Testing
     #expect(plan.isFinished && states == [.stopped, .stopped])
   }
 
+  @Test func `just after a boot, the reports of the shutdown before do not count as responses`() {
+    var plan = ShutdownPlan(masters: ["m1"], reportRequest: "new", knownBoots: ["m1": "b2"])
+    plan.observe(["m1", "n1"].map { name in poweredNode(name) { $0.progress = .stopped } })
+    #expect(plan.awaitsResponses && plan.entries.map(\.state) == [.stopped, .silent])
+
+    plan.observe(["m1", "n1"].map { name in poweredNode(name) { ($0.boot, $0.ticket) = ("b2", "t2") } })
+
+    #expect(!plan.awaitsResponses && plan.entries.map(\.state) == [.ready, .ready])
+  }
+
   @Test mutating func `a machine that stays on is not asked again`() {
     observe(.stopped)
 

@@ -20,15 +20,23 @@ struct ShutdownPlan {
   /// The boot in which each machine has accepted a request.
   private var accepted: [String: String] = [:]
 
-  init(masters: Set<String>, reportRequest: String) {
-    (self.masters, self.reportRequest) = (masters, reportRequest)
+  /// The boot in which a machine had stopped at the first look. That may be from the shutdown before this one.
+  private var stoppedBefore: [String: String] = [:]
+  /// The present boot of the machine that runs the command, by its name.
+  private let knownBoots: [String: String]
+
+  init(masters: Set<String>, reportRequest: String, knownBoots: [String: String] = [:]) {
+    (self.masters, self.reportRequest, self.knownBoots) = (masters, reportRequest, knownBoots)
   }
 
   mutating func observe(_ current: [Node]) {
     nodes = current.sorted { (isMaster($0) ? 1 : 0, $0.name) < (isMaster($1) ? 1 : 0, $1.name) }
     for node in nodes {
       let report = node.powerReport
-      if oldTickets[node.name] == nil { oldTickets[node.name] = report?.ticket ?? "" }
+      if oldTickets[node.name] == nil {
+        oldTickets[node.name] = report?.ticket ?? ""
+        if report?.progress == .stopped { stoppedBefore[node.name] = report?.boot }
+      }
       if report?.progress == .stopping || report?.progress == .stopped { accepted[node.name] = report?.boot }
     }
   }
@@ -37,6 +45,7 @@ struct ShutdownPlan {
 
   private func state(of node: Node) -> ShutdownReport.State {
     if let report = node.powerReport {
+      if let boot = knownBoots[node.name], boot != report.boot { return .silent }
       if report.progress == .stopping { return .stopping }
       if report.progress == .stopped { return .stopped }
       if accepted[node.name] == report.boot { return .failed }
@@ -66,7 +75,13 @@ struct ShutdownPlan {
   }
 
   /// Whether a machine that may be up has not responded yet.
-  var awaitsResponses: Bool { nodes.contains { state(of: $0) == .silent && !$0.isAbsent } }
+  var awaitsResponses: Bool {
+    nodes.contains { node in
+      // Just after a boot, a Node may still be lost, or unreachable.
+      if let boot = stoppedBefore[node.name], boot == node.powerReport?.boot { return true }
+      return state(of: node) == .silent && !node.isAbsent
+    }
+  }
 
   /// For the nodes or the masters that are ready, and have no request with their present ticket.
   func requests(last: Bool, seconds: Int) -> [Write] {

@@ -14,12 +14,16 @@ struct PowerState: Sendable {
   var report: PowerReport
   private var tickets: [(text: String, issued: Duration)] = []
 
+  /// Since when the Node has the mark of a shutdown for this boot, counted anew with each ticket.
+  private(set) var markedSince: Duration?
+
   init(boot: String) { report = PowerReport(boot: boot) }
 
   /// `ticket` is random.
   mutating func respond(to reportRequest: String, ticket: String, obstacle: String?, at time: Duration) {
     (report.response, report.ticket) = (reportRequest, ticket)
     (report.obstacle, report.failure) = (obstacle, nil)
+    markedSince = nil
     tickets = tickets.suffix(Self.maxTickets - 1) + [(ticket, time)]
   }
 
@@ -32,18 +36,18 @@ struct PowerState: Sendable {
     return request.action
   }
 
-  /// The annotations to change, apart from a request that was accepted. Nil removes one.
-  func changes(to node: Node) -> [String: String?] {
+  /// The annotations to change, unless a request was accepted. Nil removes one.
+  mutating func changes(to node: Node, at time: Duration) -> [String: String?] {
     var changes: [String: String?] = [:]
     if node.annotations[PowerKey.report] != report.text { changes[PowerKey.report] = report.text }
-    if let request = node.powerRequest, request.boot != report.boot {
-      changes.updateValue(nil, forKey: PowerKey.request)
-    }
+    // It is void, and masters would wait for this machine to follow it.
+    if node.annotations[PowerKey.request] != nil { changes.updateValue(nil, forKey: PowerKey.request) }
+    let mark = node.annotations[PowerKey.shutdown]
+    markedSince = mark == report.boot ? markedSince ?? time : nil
+    // A shutdown for which no valid request can come any more has missed this machine.
+    let isOver = markedSince.map { time - $0 > Self.ticketLifetime } ?? (mark != nil)
     // Until the node is ready, its pods could still be evicted.
-    if let boot = node.annotations[PowerKey.shutdown], boot != report.boot, node.isReady(inBoot: report.boot)
-    {
-      changes.updateValue(nil, forKey: PowerKey.shutdown)
-    }
+    if isOver, node.isReady(inBoot: report.boot) { changes.updateValue(nil, forKey: PowerKey.shutdown) }
     return changes
   }
 }
