@@ -32,7 +32,9 @@ private func node(_ annotations: [String: String], readyIn boot: String? = nil) 
   mutating func `a request of another boot, or with an unknown or old ticket, is void`(
     text: String, time: Int
   ) throws {
-    let action = state.accept(try #require(PowerRequest(text)), at: .seconds(time))
+    let request: PowerRequest = try #require(PowerRequest(text))
+
+    let action = state.accept(request, at: .seconds(time))
 
     #expect(action == nil && state.report.progress == nil)
   }
