@@ -226,9 +226,10 @@ struct RealNodeOptions: ParsableArguments {
   private static func guardPods(of plan: NodePlan) async throws {
     // An invalid command line is reported when the node network starts.
     guard plan.components.contains(.nodeNetwork),
-      let network = try? NodeNetworkCommand.parse(Array(plan.arguments(of: .nodeNetwork).dropFirst()))
+      let network = try? NodeNetworkCommand.parse(Array(plan.arguments(of: .nodeNetwork).dropFirst())),
+      let ranges = try? network.node.clusterRanges()
     else { return }
-    do { try await network.configurator.prepareForPods() } catch {
+    do { try await network.configurator.prepareForPods(clusterRanges: ranges) } catch {
       throw CommandFailure("no pod is started, because its traffic could leave in clear: \(error)")
     }
   }

@@ -2,6 +2,7 @@ import ControllerRuntime
 import KubeObject
 import KubeTypes
 import Testing
+import WireGuard
 
 @testable import NodeNetwork
 
@@ -61,6 +62,7 @@ import Testing
     deliver(nodes: .replace(nodes, resourceVersion: "1"))
     deliver(services: .replace([], resourceVersion: "1"))
     deliver(pods: .replace([], resourceVersion: "1"))
+    _ = agent.handle(.watch(SubscriptionID(3), .replace([], resourceVersion: "1")), at: time)
   }
 
   /// Returns the passes of the period, each of which ends at once.
@@ -104,6 +106,22 @@ import Testing
 
     let reported = requests.map { $0.body?.annotations["tern.dev/configured-pod-cidrs"]?.string }
     #expect(reported == ["10.244.1.0/24", "10.244.1.0/24"])
+  }
+
+  @Test
+  mutating func `the setting comes from cluster-info, and a failure is reported although no pod can start`() {
+    sync(Self.own)
+    let info = Self.object("{metadata: {name: cluster-info}, data: {tern.dev.pod-encryption: 'on'}}")
+    _ = agent.handle(.watch(SubscriptionID(3), .put(info)), at: time)
+    var outcome = NodeNetworkAgent.Outcome(isPodNetworkReady: false)
+    outcome.encryption = EncryptionReport(.on, problem: "no wg")
+
+    _ = agent.handle(.timer, at: time)
+    let passes = agent.takeEffects()
+    outputs += agent.finished(outcome, at: time)
+
+    #expect(passes.map { $0.network?.encryption } == [.on])
+    #expect(requests.map { $0.body?.annotations["tern.dev/wireguard-problem"]?.string } == ["no wg"])
   }
 
   @Test mutating func `an update that changes nothing of the network causes no pass`() {

@@ -40,14 +40,19 @@ struct EncryptionFacts: Sendable {
     }
   }
 
-  /// That a node is not ready is another check's finding, unless the lack of a tunnel is the cause.
+  /// A node that is not ready may still run pods, so it counts while it has not turned encryption on.
   private var obstacles: [Finding] {
     let found = nodes.compactMap { node -> Finding? in
-      guard let obstacle = node.obstacle(to: setting), obstacle != .notReady else { return nil }
+      guard let obstacle = node.obstacle(to: setting), obstacle != .notReady || setting == .on else {
+        return nil
+      }
+      let effect =
+        setting == .on && node.report.state != .on
+        ? "may still send pod traffic in clear" : "exchanges no pod traffic with other nodes"
       let (cause, cure) = obstacle.explanation
       return Finding(
         .error, "encryption",
-        "\(node.name) exchanges no pod traffic with other nodes, because it \(cause.escapingControlCharacters)",
+        "\(node.name) \(effect), because it \(cause.escapingControlCharacters)",
         remedy: cure.escapingControlCharacters)
     }
     return Array(found.prefix(Self.maxShown))

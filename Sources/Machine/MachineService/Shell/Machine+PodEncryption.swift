@@ -2,6 +2,7 @@ internal import BootstrapTokens
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
+internal import Logging
 internal import MachineState
 internal import WireGuard
 
@@ -23,6 +24,10 @@ extension Machine {
     info.set("data", PodEncryption.infoKey, to: .string(current.rawValue))
     let path = RequestText.path(.configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name)
     _ = try await client.raw("PUT", path, body: info.encoded())
+    if let published {
+      logger.notice(
+        "changed the pod encryption in cluster-info from \(published.rawValue) to \(current.rawValue)")
+    }
     return true
   }
 }

@@ -9,21 +9,28 @@ internal import MachineState
 internal import WireGuard
 
 extension SettingsChange {
-  /// A node tries each of a peer's addresses for 6 s, and a peer has at most four.
+  /// A node tries each of a peer's addresses for 6 s, and a peer has at most six.
   private static let nodeTimeout = Duration.seconds(40)
+  private static var turnedOff: CommandFailure {
+    CommandFailure("another `tern settings` has turned encryption off meanwhile")
+  }
 
   /// Turns it on only after all nodes have had a handshake with each other. `state` is on or off.
   func changeEncryption(to state: PodEncryption, _ store: EtcdClient) async throws -> ClusterSettings {
     if state == .on, try await update(store, { _ in }).podEncryption != .on {
       try await prepareEncryption(store)
     }
-    let settings = try await update(store) { $0.podEncryption = state }
+    let settings = try await update(store) { settings in
+      guard state == .off || settings.podEncryption != .off else { throw Self.turnedOff }
+      settings.podEncryption = state
+    }
     StandardError.print(
       state == .on ? "Moving pod traffic into WireGuard" : "Moving pod traffic out of WireGuard")
     let progress = try await awaitNodes(toward: state)
     guard !progress.isComplete else { return settings }
     StandardError.print(
-      "warning: until they follow, these nodes exchange no pod traffic with others:\n" + progress.lines)
+      "warning: these nodes have not followed. Until they do, they are cut off from those that have:\n"
+        + progress.lines)
     return settings
   }
 
@@ -41,6 +48,7 @@ extension SettingsChange {
     StandardError.print("Trying WireGuard between all nodes")
     let progress = try await awaitNodes(toward: .preparing)
     guard !progress.isComplete, !isForced else { return }
+    guard try await update(store, { _ in }).podEncryption != .off else { throw Self.turnedOff }
     try await update(store) { if $0.podEncryption == .preparing { $0.podEncryption = .off } }
     // The next attempt must not meet the reports of this one.
     _ = try await awaitNodes(toward: .off)

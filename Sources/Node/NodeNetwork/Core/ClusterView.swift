@@ -78,6 +78,7 @@ struct ClusterView: Equatable, Sendable {
       nodeAddresses: own?.addresses ?? [], clusterRanges: clusterRanges, mode: mode,
       nextHops: own?.nextHops ?? [])
     network.encryption = encryption.values.first
+    network.hasEncryptingNode = nodes.values.contains { $0.encryption.state == .on }
     if nodes[name] != nil {
       var seen = Set(network.nodeAddresses)
       network.heldAddresses = services.sorted { $0.key < $1.key }.flatMap(\.value)

@@ -25,6 +25,8 @@ package struct DesiredNetwork: Equatable, Sendable {
   var directOnly: Set<CIDR> = []
   /// Nil if the cluster does not say. The node then keeps its state.
   var encryption: PodEncryption?
+  /// Whether any node reports that it encrypts. That decides for a new node, if the cluster does not say.
+  var hasEncryptingNode = false
   /// By their names, the other nodes that run pods.
   var claims: [String: PeerClaim] = [:]
 }

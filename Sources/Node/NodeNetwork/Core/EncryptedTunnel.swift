@@ -76,7 +76,7 @@ extension EncryptedTunnel {
       }
       var endpoints: [TunnelEndpoint] = []
       let addresses = routes.map(\.nextHop) + claim.externalAddresses
-      for endpoint in chosen.map({ [$0] }) ?? addresses.map({ TunnelEndpoint($0) })
+      for endpoint in [chosen].compactMap(\.self) + addresses.map({ TunnelEndpoint($0) })
       where !endpoints.contains(endpoint) && tunnel.canReach(endpoint.address, from: desired.nodeAddresses) {
         endpoints.append(endpoint)
       }

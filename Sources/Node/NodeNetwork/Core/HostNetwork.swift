@@ -41,10 +41,18 @@ struct HostNetwork: Equatable, Sendable {
   var encryptedLink = EncryptedLink()
   /// The tunnel that the node has last had, from its disk.
   var savedTunnel: EncryptedTunnel?
+  /// The disk has such a record, which cannot be read.
+  var hasCorruptTunnel = false
   /// The content of our CNI file, if there is one.
   var cniConfiguration: JSONValue?
   /// The addresses that our CNI network has given to pods.
   var reservedAddresses: [IPAddress] = []
+
+  /// The state that the node is in, or nil if it has no trace of one. The kernel counts before the disk, which may
+  /// have been full.
+  var encryption: PodEncryption? {
+    hasCorruptTunnel || !encryptedLink.blackholes.isEmpty ? .on : savedTunnel?.state
+  }
 
   /// False from a boot until the first pod starts. The bridge keeps the MTU that it began with.
   var hasBridge: Bool { links.contains { $0.name == CNIConfiguration.bridgeName } }

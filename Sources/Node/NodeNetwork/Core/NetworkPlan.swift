@@ -81,6 +81,7 @@ struct NetworkPlan: Equatable, Sendable {
   /// Keeps the addresses and the encryption that a former process has left, while it is unknown what is desired.
   init(renewing host: HostNetwork, except yielded: Set<IPAddress>) {
     encryptedTunnel = host.savedTunnel
+    encryptedTunnel?.isEnforced = host.encryption == .on
     for link in host.links {
       for address in link.heldAddresses {
         if yielded.contains(address) {
@@ -94,7 +95,8 @@ struct NetworkPlan: Equatable, Sendable {
 
   private mutating func planEncryption(of routes: [PodRoute], _ desired: DesiredNetwork, on host: HostNetwork)
   {
-    let state = desired.encryption ?? host.savedTunnel?.state ?? .off
+    let isNew = host.cniConfiguration == nil
+    let state = desired.encryption ?? host.encryption ?? (isNew && desired.hasEncryptingNode ? .on : .off)
     guard state != .off else { return }
     guard desired.mode != .external else {
       refusedEncryption = state

@@ -18,6 +18,7 @@ actor EncryptionConfigurator {
 
   private static let ip = Program("ip")
   private static let nft = Program("nft")
+  private static let maxTimeouts = 3
   private static let socket = "/var/run/wireguard/\(PodEncryption.device).sock"
 
   /// Nil if there are no files to keep.
@@ -26,11 +27,17 @@ actor EncryptionConfigurator {
   private var hasKey = false
   /// What the disk has.
   private(set) var saved: EncryptedTunnel?
+  /// The disk has a record that cannot be read.
+  private(set) var isCorrupt: Bool
+  /// How often in a row `wg` has got no response.
+  private var timeouts = 0
 
   init(directory: String?) {
     self.directory = directory
-    saved = directory.flatMap { try? JSONValue.parse(SmallFile.read($0 + "/tunnel.json")) }
-      .flatMap(EncryptedTunnel.init)
+    let file = directory.map { $0 + "/tunnel.json" }
+    let tunnel = file.flatMap { try? JSONValue.parse(SmallFile.read($0)) }.flatMap(EncryptedTunnel.init)
+    saved = tunnel
+    isCorrupt = tunnel == nil && file.map { access($0, F_OK) == 0 } == true
   }
 
   /// Returns why a pass is needed, once for each cause. It starts no process.
@@ -93,13 +100,17 @@ actor EncryptionConfigurator {
       for _ in 0..<100 where access(Self.socket, F_OK) == 0 { try await Task.sleep(for: .milliseconds(20)) }
     }
     try await removeGuards(on: link)
-    (saved, hasKey) = (nil, false)
     // One that was killed leaves its socket.
-    unlink(Self.socket)
-    guard let directory, access(directory, F_OK) == 0 else { return }
-    for name in try Directories.names(in: directory) { try DurableFile.remove("\(directory)/\(name)") }
+    if saved != nil || directory == nil { unlink(Self.socket) }
+    (saved, isCorrupt, hasKey) = (nil, false, false)
+    guard let directory else { return }
+    // The directory may have other files, such as those of the owner's own tunnels.
+    let names: [String] = [directory + "/key", directory + "/tunnel.json"]
+    let files = names.filter { FileStatus.kind(of: $0) != nil }
+    guard let first = files.first else { return }
+    for file in files { try DurableFile.remove(file) }
+    try DurableFile.syncDirectory(of: first)
     rmdir(directory)
-    try DurableFile.syncDirectory(of: directory)
   }
 
   private func removeGuards(on link: EncryptedLink) async throws {
@@ -122,7 +133,7 @@ actor EncryptionConfigurator {
     // The device binds its port only while it is up, and `wg` is to report a port that is taken.
     try await NetworkConfigurator.run(link.commands(for: tunnel))
     guard WireGuardTools.isInstalled else { throw CommandFailure(WireGuardTools.lackOfTool) }
-    let status = try await WireGuardTools.status()
+    let status = try await readStatus()
     let changes = PeerChanges(tunnel, after: saved, on: status, at: .now())
     if !changes.removedKeys.isEmpty { try await WireGuardTools.remove(peers: changes.removedKeys) }
     var own = status.publicKey == key.publicKey ? "" : "PrivateKey = \(key.privateKey())\n"
@@ -134,6 +145,33 @@ actor EncryptionConfigurator {
         "another program has UDP port \(PodEncryption.port)\nStop it. `ss -ulpn` there shows which it is.")
     }
     return changes
+  }
+
+  /// Kills a wireguard-go that hangs. Its device goes with it, and the next pass starts another.
+  private func readStatus() async throws -> DeviceStatus {
+    do {
+      let status = try await WireGuardTools.status()
+      timeouts = 0
+      return status
+    } catch {
+      timeouts = error.exitCode == nil ? timeouts + 1 : 0
+      if timeouts >= Self.maxTimeouts {
+        timeouts = 0
+        for process in Self.userspaceProcesses() { kill(process, SIGKILL) }
+      }
+      throw error
+    }
+  }
+
+  /// Those that serve our device, in this network namespace.
+  private static func userspaceProcesses() -> [Int32] {
+    guard let namespace = try? FileStatus("/proc/self/ns/net").inode else { return [] }
+    return ((try? Directories.names(in: "/proc")) ?? []).compactMap { Int32($0) }.filter { process in
+      let words = ((try? SmallFile.read("/proc/\(process)/cmdline")) ?? []).split(separator: 0)
+        .map { String(decoding: $0, as: UTF8.self) }
+      return words.count == 2 && words[0].hasSuffix("/wireguard-go") && words[1] == PodEncryption.device
+        && (try? FileStatus("/proc/\(process)/ns/net").inode) == namespace
+    }
   }
 
   private static func createDevice() async throws {
@@ -173,7 +211,7 @@ actor EncryptionConfigurator {
   private func save(_ tunnel: EncryptedTunnel) throws {
     guard tunnel != saved else { return }
     try write(tunnel.json.pretty(), to: "tunnel.json")
-    saved = tunnel
+    (saved, isCorrupt) = (tunnel, false)
   }
 
   private func write(_ bytes: [UInt8], to name: String) throws {

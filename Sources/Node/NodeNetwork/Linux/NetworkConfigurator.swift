@@ -3,7 +3,7 @@ internal import ControllerRuntime
 internal import Glibc
 internal import Host
 internal import HostNetworking
-internal import KubeObject
+package import KubeObject
 internal import NIOCore
 internal import Netlink
 internal import Programs
@@ -52,8 +52,13 @@ package actor NetworkConfigurator {
 
   /// After a boot, this must come before the kubelet: it closes the ways in clear on a node that encrypts, and gives
   /// the first pods the tunnel's MTU. Throws if packets of pods could leave in clear.
-  package func prepareForPods() async throws {
-    guard let tunnel = await encryption.saved, tunnel.isEnforced else { return }
+  package func prepareForPods(clusterRanges: [CIDR]) async throws {
+    let unknown = EncryptedTunnel(
+      isEnforced: true, podRanges: [], guardedRanges: clusterRanges.map(\.canonical))
+    let (saved, isCorrupt) = await (encryption.saved, encryption.isCorrupt)
+    guard let tunnel = isCorrupt && !clusterRanges.isEmpty ? unknown : saved, tunnel.isEnforced else {
+      return
+    }
     let host = try await readHost()
     try await encryption.close(tunnel, on: host.encryptedLink)
     // The first pass repeats what fails from here on, and reports it.
@@ -201,7 +206,7 @@ package actor NetworkConfigurator {
 
   private func readHost() async throws -> HostNetwork {
     var host = try await HostNetwork.read()
-    host.savedTunnel = await encryption.saved
+    (host.savedTunnel, host.hasCorruptTunnel) = await (encryption.saved, encryption.isCorrupt)
     host.cniConfiguration = try? JSONValue.parse(SmallFile.read(cniPath, limit: 1 << 20))
     let reservations = (try? Directories.names(in: AddressReservations.directory)) ?? []
     host.reservedAddresses = AddressReservations.addresses(among: reservations)
