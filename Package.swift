@@ -366,7 +366,7 @@ let moduleTable = """
     PodEnvironment*: CLinux ComponentHost VolumeManager
     SimulatedNodes: Kubelet VolumeManager
     VolumeManager*: KubeHelpers PKI Timing
-    WireGuard: CSodium HostNetworking Programs
+    WireGuard*: CSodium HostNetworking Programs
   Sources/Simulation/
     APISimulator*: Checkers Registry
     Checkers*: HeapModule Primitives

@@ -211,6 +211,7 @@ let phraseTable = """
   attaches pods to the network of
   availability of an APIService changed
   backups are no longer scheduled as after a restore
+  because it
   because its name does not end in conf
   because its settings have changed
   between the two machines If both are behind NAT forward a port to one
@@ -304,6 +305,7 @@ let phraseTable = """
   cannot write the Node and keeps trying
   cannot write the status of pod
   caught up with the cluster
+  changed the pod encryption in cluster-info from
   check data
   closing a connection because
   closing connection after an invalid peer frame
@@ -350,7 +352,7 @@ let phraseTable = """
   eviction is suspended while most nodes are unhealthy
   eviction resumes
   exceeds the claim limit of
-  exchanges no pod traffic with other nodes because it
+  exchanges no pod traffic with other nodes
   expected a line such as '2222 tcp 0.0.0.0 168h'
   expires in
   failed to close the WAL
@@ -515,6 +517,7 @@ let phraseTable = """
   lost connection to peer
   masters and otherwise choose an unused address
   may be out of file descriptors or a firewall may block port 2379
+  may still send pod traffic in clear
   members If their data is corrupt too undo the common cause such as a new version of Tern or a
   mend that and restart the kubelet
   mend that and restart them
