@@ -1,3 +1,4 @@
+import KubeClient
 import KubeObject
 import MachineState
 import Testing
