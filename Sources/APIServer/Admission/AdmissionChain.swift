@@ -79,6 +79,7 @@ package struct AdmissionChain: AdmissionSteps {
       extensions.parameterAccess, UnenforcedPolicyWarning(reader: reader, nodes: extensions.nodes),
       KubernetesServiceAccess(authorizer: authorizer), PodCertificateSigning(signers: signers),
       ControlPlaneAddresses(reader: reader, endpoint: extensions.endpoint),
+      PodEncryptionAccess(authorizer: authorizer),
     ]
     let all = enabled(named) + fixed.compactMap { $0 }
     general = all.filter { $0.resources == nil }

@@ -58,6 +58,17 @@ def test_a_colleague_has_only_the_rights_of_her_bindings(cluster):
     assert "full access" in cluster.hosts.run([MASTER], "tern certs --user ann")
 
 
+def test_whoever_may_edit_config_maps_cannot_switch_the_encryption_of_pods(cluster):
+    cluster.kubectl("--namespace kube-public create rolebinding ann --clusterrole edit --user ann")
+    patch = (
+        f"""{ANN} --namespace kube-public patch configmap cluster-info --patch '{{"data": {{"%s": "on"}}}}'"""
+    )
+
+    eventually(lambda: cluster.hosts.run([MASTER], patch % "other"), 30, ignoring=(AssertionError,))
+
+    assert "the right to update all nodes" in cluster.refusal(MASTER, patch % "tern.dev.pod-encryption")
+
+
 def test_services_for_the_control_planes_traffic_are_refused(cluster):
     for address, port in [("10.0.0.11", 2379), ("10.0.0.10", 8443)]:
         script = creation("Service", "taker", spec={"externalIPs": [address], "ports": [{"port": port}]})
