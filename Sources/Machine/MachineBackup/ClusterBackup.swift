@@ -22,12 +22,13 @@ package struct ClusterBackup: Sendable {
     BackupSchedule.key,
   ]
   /// What belonged to the lost machines or to an operation that they had begun: the holder of the floating address,
-  /// an upgrade, and the leases of the API servers. A master's token may have been used since the backup.
+  /// an upgrade, a round of reboots, and the leases of the API servers. A master's token may have been used since the backup.
   ///
   /// Not all of /tern/ is dropped, because an owner's `--etcd-prefix` may lie there. The API servers' write receipt
   /// and epoch can stay: only their history is read, and a restore compacts that.
   static let droppedPrefixes = [
-    "/tern/addresses/", "/tern/cluster/upgrade", "/tern/cluster/cas/confirmed/", "/registry/masterleases/",
+    "/tern/addresses/", "/tern/cluster/upgrade", "/tern/cluster/reboot", "/tern/cluster/cas/confirmed/",
+    "/registry/masterleases/",
     "/registry/secrets/kube-system/master-token-", ArchiveRecords.holderKey,
   ]
 

@@ -84,9 +84,8 @@ def test_two_masters_and_an_arbiter_outlive_either_kind_of_machine():
         assert TOLERANCE in hosts.run([ARBITER], "tern status && tern doctor")
 
         cluster.kubectl("apply --filename -", EVERYWHERE)
-        cluster.kubectl(
-            f"""run pinned --image=localhost/tern-demo --overrides='{{"spec": {{"nodeName": "{ARBITER}"}}}}'"""
-        )
+        pinned = json.dumps({"spec": {"nodeName": ARBITER}})
+        cluster.kubectl(f"run pinned --image=localhost/tern-demo --overrides='{pinned}'")
         cluster.kubectl("rollout status daemonset/everywhere --timeout=2m")
         assert cluster.get("daemonset everywhere")["status"]["numberReady"] == 2
         cluster.kubectl("wait pod/pinned --for=jsonpath={.status.reason}=OutOfpods --timeout=1m")

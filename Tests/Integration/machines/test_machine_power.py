@@ -1,4 +1,7 @@
-"""A reboot and a shutdown of a small cluster. test_machine_reboot.py and test_machine_shutdown.py go deeper."""
+"""A reboot and a shutdown of a small cluster.
+
+test_machine_reboot.py and test_machine_shutdown.py go deeper.
+"""
 
 import pytest
 

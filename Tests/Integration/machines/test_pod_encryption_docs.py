@@ -1,4 +1,4 @@
-"""Runs the commands of docs/operate/pod-encryption.md as written, while the switch captures what the pods send.
+"""Runs docs/operate/pod-encryption.md as written, while the switch captures what the pods send.
 
 node-2 is behind NAT. Tests/Integration/network/test_pod_encryption.py has the faults and the refusals.
 """

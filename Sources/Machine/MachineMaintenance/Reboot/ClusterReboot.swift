@@ -98,7 +98,7 @@ package struct ClusterReboot {
 
   private init(_ calls: RebootCalls, _ options: Options, _ unfinished: RebootRound?) {
     (self.calls, self.options, stored) = (calls, options, unfinished)
-    round = unfinished ?? RebootRound(recovery: 0, names: options.names.sorted(), entries: [])
+    round = unfinished ?? RebootRound(names: options.names.sorted(), entries: [])
   }
 
   /// Without a lock it only checks.
@@ -141,7 +141,6 @@ package struct ClusterReboot {
       StandardError.print("Going on with the unfinished round")
       round.entries.removeAll { !facts.names.contains($0.name) }
     } else {
-      round.recovery = facts.masters.settings.recovery
       round.entries = (options.names.isEmpty ? facts.names : options.names).map {
         RebootRound.Entry(name: $0, isMaster: facts.isMaster($0), boot: "")
       }

@@ -2,10 +2,9 @@ internal import EtcdAPI
 internal import EtcdClient
 internal import FoundationEssentials
 internal import Host
-internal import MachineState
 internal import Timing
 
-/// The `RebootRound` in the store. Only the holder of the `MaintenanceLock` writes it.
+/// The `RebootRound` in the store. Only the holder of the `MaintenanceLock` writes it, and a restore drops it.
 struct RoundStore {
   private static let key = Data("/tern/cluster/reboot".utf8)
   /// It outlasts an election.
@@ -14,9 +13,9 @@ struct RoundStore {
   let client: EtcdClient
 
   /// Returns nil if no round is unfinished.
-  func read() async throws -> RebootRound? { try await decode(client.get(Self.key)?.value) }
+  func read() async throws -> RebootRound? { try decode(await client.get(Self.key)?.value) }
 
-  private func decode(_ value: Data?) async throws -> RebootRound? {
+  private func decode(_ value: Data?) throws -> RebootRound? {
     guard let value else { return nil }
     guard let round = try? JSONDecoder().decode(RebootRound.self, from: value),
       round.entries.count(where: \.isUnderWay) <= 1
@@ -25,7 +24,7 @@ struct RoundStore {
         "this release cannot read the unfinished round of reboots. Give it up with `tern reboot --abort`.",
         status: .unreadable)
     }
-    return try await SettingsStore(client).read()?.recovery == round.recovery ? round : nil
+    return round
   }
 
   /// Removes a round that is finished. Throws unless the store has `previous`: a command that was paused has lost the
@@ -34,7 +33,7 @@ struct RoundStore {
     let value = try JSONEncoder().encode(round)
     let isWritten: Bool = try await retry(upTo: Self.patience) {
       let stored = try await client.get(Self.key)
-      let present = try await decode(stored?.value)
+      let present = try decode(stored?.value)
       // The response to an earlier attempt may have been lost.
       if present == (round.isFinished ? nil : round) { return true }
       guard present == previous else { return false }

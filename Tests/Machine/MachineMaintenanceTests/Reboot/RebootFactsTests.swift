@@ -36,7 +36,7 @@ private func healthy(masters count: Int) -> RebootFacts {
 
 private func round(of names: String...) -> RebootRound {
   RebootRound(
-    recovery: 0, names: [], entries: names.map { .init(name: $0, isMaster: $0.hasPrefix("m"), boot: "b1") })
+    names: [], entries: names.map { .init(name: $0, isMaster: $0.hasPrefix("m"), boot: "b1") })
 }
 
 @Suite struct RebootFactsTests {
@@ -105,7 +105,7 @@ private func round(of names: String...) -> RebootRound {
 
   @Test func `a stored round stays readable`() throws {
     let text = """
-      {"recovery":2,"names":["m1"],"entries":[{"name":"m1","isMaster":true,"boot":"b","state":"rebooting",\
+      {"names":["m1"],"entries":[{"name":"m1","isMaster":true,"boot":"b","state":"rebooting",\
       "returnsAlone":true,"use":{"isCordoned":true,"drain":"drained","hasStoppedServers":true}}]}
       """
 

@@ -33,8 +33,6 @@ struct RebootRound: Sendable, Equatable, Codable {
     var isOpen: Bool { isUnderWay || state == .pending }
   }
 
-  /// That of the settings. A restored backup has another, and its round is void.
-  var recovery: Int
   /// As the command line gave them, sorted. Empty for `--all`.
   var names: [String]
   var entries: [Entry]
