@@ -6,6 +6,7 @@ The descriptors come out of upstream's kubelet, so a field shows even if Tern's 
 import functools
 import json
 import re
+import threading
 import zlib
 from collections.abc import Iterator
 from pathlib import Path
@@ -25,6 +26,8 @@ from real_nodes import KUBERNETES_BIN
 PACKAGES = ("runtime.v1", "v1beta1", "pluginregistration", "csi.v1", "k8s.io.kubelet.pkg.apis.dra.v1")
 PLAIN = rb"\n.staging/src/k8s.io/(?:cri-api|kubelet)/pkg/apis/[\w/]+/api\.proto\x12.*?b\x06proto3"
 GZIP_HEADER = b"\x1f\x8b\x08\x00\x00\x00\x00\x00\x02\xff"
+# Protobuf builds a message class on first use, and a second thread would get it half built.
+CLASS_LOCK = threading.Lock()
 
 
 def embedded_descriptors(program: bytes) -> Iterator[bytes]:
@@ -51,8 +54,9 @@ def messages() -> Any:
 
 
 def decode(path: str, entry: dict[str, Any], side: str) -> Any:
-    method = messages().pool.FindMethodByName(path[1:].replace("/", "."))
-    kind = messages().GetPrototype(method.input_type if side == "request" else method.output_type)
+    with CLASS_LOCK:
+        method = messages().pool.FindMethodByName(path[1:].replace("/", "."))
+        kind = messages().GetPrototype(method.input_type if side == "request" else method.output_type)
     return json_format.MessageToDict(
         kind.FromString(bytes.fromhex(entry[side])), preserving_proto_field_name=True
     )
