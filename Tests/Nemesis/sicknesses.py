@@ -315,3 +315,5 @@ SICKNESSES = {
     ]
 }
 ROLES = ("leader", "follower")
+# With these the sick member cannot acknowledge entries, so the loss of a second one stops all writes.
+LOSES_QUORUM = {("full-disk", "follower"), ("frozen-disk", "follower"), ("cut-off", "follower")}

@@ -9,8 +9,7 @@ import real_nodes
 import sick_masters
 import sick_store
 from sickness_trial import play
-from sicknesses import ROLES, SICKNESSES
-from test_sick_masters import LOSES_QUORUM
+from sicknesses import LOSES_QUORUM, ROLES, SICKNESSES
 from world import need
 
 pytestmark = [pytest.mark.tern, pytest.mark.slow, pytest.mark.timeout(900)]

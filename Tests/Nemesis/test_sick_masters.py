@@ -9,13 +9,11 @@ import real_nodes
 import sick_masters
 import sick_store
 from sickness_trial import play
-from sicknesses import ROLES, SICKNESSES
+from sicknesses import LOSES_QUORUM, ROLES, SICKNESSES
 from world import need
 
 pytestmark = [pytest.mark.tern, pytest.mark.timeout(900)]
 
-# With these the sick member cannot acknowledge entries, so the loss of a second one stops all writes.
-LOSES_QUORUM = {("full-disk", "follower"), ("frozen-disk", "follower"), ("cut-off", "follower")}
 SHORT = ("full-disk", "follower")
 TRIALS = [
     pytest.param(name, role, marks=[] if (name, role) == SHORT else [pytest.mark.slow])

@@ -41,7 +41,7 @@ def test_a_whole_run_gives_each_benchmark_the_options_that_it_takes():
 
 
 def test_folders_and_names_select_and_a_single_benchmark_gets_all_arguments():
-    machines = ["at_rest", "machine_loss", "node_loss", "sickness", "slowness"]
+    machines = ["arbiter", "at_rest", "machine_loss", "node_loss", "sickness", "slowness"]
     assert list(planned("machines counts")) == ["counts", *machines]
     assert planned("large_cluster -- nodes --steps 9") == {"large_cluster": "nodes --steps 9"}
 

@@ -12,22 +12,18 @@ import node_faults
 import outages
 from applications import installation, schedule, testbed, trial
 from echo_application import FLAGS, Application
-from echo_service import ask, connect
+from echo_service import ask
 from polling import eventually
 from routed_cluster import RoutedCluster
+from silent_nodes import ADDRESSES, check_loss, lengthen_leases, peers
 
 pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
-
-# node-2 is reached through the tunnel.
-ADDRESSES = {"master-1": "10.0.0.11", "node-1": "10.0.0.21", "node-2": "10.0.1.22"}
 
 
 @pytest.fixture(scope="module")
 def shared():
     with RoutedCluster(ADDRESSES, FLAGS) as cluster:
-        # With Leases of five minutes, no node becomes unready, so only pings can explain what happens.
-        setting = "arguments: {node: [--kubelet-arg=--node-lease-duration=300s]}"
-        cluster.hosts.run(cluster.nodes, f"echo '{setting}' >>/etc/tern/machine.yaml; systemctl restart tern")
+        lengthen_leases(cluster)
         yield Application(cluster)
 
 
@@ -35,13 +31,6 @@ def shared():
 def app(shared):
     shared.wait_until_calm()
     return shared
-
-
-def peers(app, machine):
-    """The remote addresses of the connections that are established in the machine's pod."""
-    with app.pods[machine].network.entered():
-        rows = [line.split() for line in Path("/proc/thread-self/net/tcp6").read_text().splitlines()]
-    return {row[2] for row in rows if row[3] == "01"}
 
 
 def reach_only_endpoint(app, headless=False):
@@ -70,36 +59,7 @@ def wait_for_renewals(app, machine, count):
 
 @pytest.mark.parametrize("victim", ["node-1", "node-2"])
 def test_traffic_leaves_a_silent_node_and_only_connections_through_services_are_reset(app, victim):
-    earlier = peers(app, victim)
-    pod, lost_ip = app.pods["master-1"], app.pods[victim].addresses[0]
-    networks = pod.network, app.cluster.networks["master-1"]
-    idle = [app.reach(network, app.cluster_ip, victim) for network in networks]
-    if app.holder() != victim:
-        idle.append(app.reach(app.outside, app.public_ip, victim))
-    served = peers(app, victim) - earlier
-    assert len(served) == len(idle)
-    direct = [app.reach(network, lost_ip, victim) for network in networks]
-    (survivor,) = set(app.cluster.nodes) - {victim}
-    unaffected = app.reach(pod.network, app.cluster_ip, survivor)
-    flow = app.reach(pod.network, app.cluster_ip, victim, socket.SOCK_DGRAM)
-
-    with app.hosts.cut_off(victim):
-        for client in idle:
-            client.settimeout(30)
-            with pytest.raises(ConnectionResetError):
-                client.recv(1)
-
-        assert app.silent() == {victim: "lost"} and victim in app.cluster.ready_nodes()
-        assert ask(unaffected) == survivor
-        eventually(lambda: ask(flow, 1), 30, "the UDP flow has moved", ignoring=(TimeoutError,))
-        for _ in range(30):
-            with connect(pod.network, app.cluster_ip) as client:
-                assert ask(client) != victim
-        names = app.cluster.kubectl(f"exec {pod.name} -- nslookup -type=a headless.default.svc.cluster.local")
-        assert lost_ip not in names.split() and pod.addresses[0] in names.split()
-
-    eventually(lambda: not served & peers(app, victim), 60, "the server has given up its ends too")
-    assert [ask(client) for client in direct] == [victim, victim]
+    check_loss(app, victim)
 
 
 def test_the_address_of_a_silent_holder_moves_and_resets_its_clients_when_they_send(app):
