@@ -84,7 +84,7 @@ def pods(cluster: PoweredCluster) -> dict[str, tuple[str, str, bool]]:
 
 
 def wait_until_whole(cluster: PoweredCluster) -> None:
-    """All machines are on and ready, no request is left on a Node, and the application has all its replicas."""
+    """All machines are on and ready, no Node has a request left, and the application has all replicas."""
     until(lambda: not cluster.off and not annotations(cluster, "tern.dev/power-request"))
     until(lambda: not annotations(cluster, "tern.dev/shutdown"))
     until(lambda: cluster.ready_nodes() == sorted(cluster.machines))
