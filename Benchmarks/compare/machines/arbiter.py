@@ -108,7 +108,7 @@ def main() -> None:
         port = start_service(machines)
         millicores, memory = usage_at_rest(machines, [ARBITER])[ARBITER]
         print(
-            f"At rest, the arbiter takes {millicores:.0f} millicores and {memory:.0f} MiB of anonymous memory."
+            f"At rest, the arbiter has {millicores:.0f} millicores and {memory:.0f} MiB of anonymous memory."
         )
         columns["An arbiter, a master is lost"] = measure(machines, masters, port, rounds)
         columns["The arbiter is lost"] = measure(machines, [ARBITER], port, (rounds + 1) // 2)
