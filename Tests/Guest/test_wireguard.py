@@ -23,7 +23,7 @@ spec:
   containers:
   - name: main
     image: localhost/tern-demo:latest
-    command: [sh, -c, "httpd -p 8080 -h /www; while true; do wget -qT 2 -O- 'http://%s:8080/?%s'; sleep 1; done"]
+    command: [sh, -c, "httpd -p 8080 -h /www; while :; do wget -qT 2 -O- 'http://%s:8080/?%s'; sleep 1; done"]
 """
 
 

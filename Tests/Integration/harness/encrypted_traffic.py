@@ -25,10 +25,13 @@ PORT = 8473
 POD_NETWORKS = [ipaddress.ip_network("10.244.0.0/16"), ipaddress.ip_network("fd00:10:244::/56")]
 KEY = "tern.dev/wireguard-key"
 KEY_FILE = "/var/lib/tern-node/wireguard/key"
-# Hosts of the subnet 10.0.1.0/24 can begin connections, and others see the router's address and a random port.
+# Hosts of 10.0.1.0/24 can begin connections, and others see the router's address and a random port.
 NAT = """table ip home {
   chain out { type nat hook postrouting priority 100; iifname br1 oifname != br1 masquerade fully-random; }
-  chain in { type filter hook forward priority 0; iifname != br1 oifname br1 ct state new ct status & dnat == 0 drop; }
+  chain in {
+    type filter hook forward priority 0
+    iifname != br1 oifname br1 ct state new ct status & dnat == 0 drop
+  }
 }"""
 
 
@@ -160,7 +163,7 @@ class Chatter(Background):
         }
 
     def await_all(self, machines: Collection[str] = (), timeout: float = 60) -> None:
-        """Returns when datagrams that are sent from now on have arrived on all paths between these machines."""
+        """Returns when datagrams sent from now on have arrived on all paths between these machines."""
         start, paths = self.round, self.paths(machines or self.pods)
 
         def silent() -> list[tuple[str, str, int]]:

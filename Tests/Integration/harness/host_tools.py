@@ -3,8 +3,8 @@
 Usage: host_tools.py TOOL ARGUMENT...
 
 systemctl starts the real units of packaging/systemd with their user, capabilities, environment files and
-command line. It applies neither their sandbox nor their restart policy. `reboot` and `poweroff` only leave word for
-powered_cluster.py, and fail on the hosts of other clusters.
+command line. It applies neither their sandbox nor their restart policy. `reboot` and `poweroff` only
+leave word for powered_cluster.py, and fail on the hosts of other clusters.
 """
 
 import fcntl
