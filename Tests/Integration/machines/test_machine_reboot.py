@@ -128,7 +128,8 @@ def test_a_round_that_is_interrupted_at_each_step_reboots_each_machine_once(clus
             "Rebooting node-1",
             "Waiting for node-1",
         ),
-        *("Uncordoning node-1", "node-1 is back", "Handing over", "Rebooting master", "Starting the servers"),
+        # node-1 may be done before the kill at its last step arrives, so the next one waits for node-2.
+        *("Uncordoning node-1", "node-2 is back", "Handing over", "Rebooting master", "Starting the servers"),
     ]
     with serving(cluster):
         for step in steps:
