@@ -23,7 +23,7 @@ struct KubernetesServiceAccess: AdmissionPlugin {
     var question = request.attributes
     question.namespace = ""
     if request.isPatch, request.operation == .update { question.verb = "patch" }
-    if case .allow = try? await authorizer.authorize(question) { return }
+    if await authorizer.allows(question) { return }
     throw request.forbidden(
       object ?? request.old,
       "all pods reach the API through the Service default/kubernetes, so this needs the right to "

@@ -1,4 +1,5 @@
 internal import Catalog
+internal import HostNetworking
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
@@ -8,22 +9,20 @@ internal import KubeSchema
 /// Nodes follow one key of `kube-public/cluster-info` at once, and would send in clear until a master had restored it.
 /// So a new value needs the right to update all Nodes. Without the key, nodes stay as they are.
 struct PodEncryptionAccess: AdmissionPlugin {
-  /// `PodEncryption.infoKey`, whose module belongs to the nodes.
-  private static let key = "tern.dev.pod-encryption"
-
   let authorizer: any Authorizer
 
   var resources: [GroupResource]? { [GroupResource(group: "", resource: "configmaps")] }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
+    let key = PodEncryptionKey.name
     guard request.scope.namespace == "kube-public", let object, object.name == "cluster-info",
-      let value = object["data"]?[Self.key], value != request.old?["data"]?[Self.key]
+      let value = object["data"]?[key], value != request.old?["data"]?[key]
     else { return }
     var question = request.attributes
     (question.verb, question.resource, question.namespace, question.name) = ("update", "nodes", "", "")
-    if case .allow = try? await authorizer.authorize(question) { return }
+    if await authorizer.allows(question) { return }
     throw request.forbidden(
       object,
-      "\(Self.key) decides whether pod traffic is encrypted, so this needs the right to update all nodes")
+      "\(key) decides whether pod traffic is encrypted, so this needs the right to update all nodes")
   }
 }

@@ -196,6 +196,10 @@ package struct ClusterBackup: Sendable {
     restore.removedPrefixes = Self.droppedPrefixes + edits.removedPrefixes
     restore.editedPrefixes = [(RestoredNode.keyPrefix, RestoredNode.withoutFencing)]
     var settings = try ClusterSettings.load(layout)
+    if let codec = try? SnapshotCodec(manifest) {
+      let (key, state) = (RestoredClusterInfo.key(under: codec.prefix), settings.podEncryption)
+      restore.editedPrefixes.append((key, { RestoredClusterInfo.publishing(state, in: $0, codec: codec) }))
+    }
     settings.recovery = Self.recovery(after: settings.recovery, now: now, random: .random(in: 0 ... .max))
     if !replacing { settings.predecessors = [] }
     restore.addedKeys = [(SettingsStore.key, settings.encoded())] + edits.addedKeys

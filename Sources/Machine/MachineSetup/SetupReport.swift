@@ -1,4 +1,6 @@
+internal import HostNetworking
 internal import MachineState
+internal import WireGuard
 
 /// What `tern init` or `tern join` has done.
 package struct SetupReport: Encodable, Sendable {
@@ -51,5 +53,12 @@ package struct SetupReport: Encodable, Sendable {
         + (arbiter.isEmpty ? ", or an arbiter with `tern token create --arbiter`." : ".")
     case let count: list + " The cluster tolerates the failure of \((count - 1) / 2)."
     }
+  }
+
+  /// Nothing on this machine tells whether encryption was turned on after the backup.
+  static func note(onRestored settings: ClusterSettings) -> String? {
+    guard settings.podEncryption == .off, settings.networkMode != .external else { return nil }
+    return "Pod traffic is not encrypted, even if that was turned on after the backup. "
+      + "`tern settings --pod-encryption on` encrypts it."
   }
 }

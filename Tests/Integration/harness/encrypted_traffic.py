@@ -55,6 +55,21 @@ def findings(cluster: RoutedCluster, host: str) -> list[str]:
     ]
 
 
+def check_node_loss(cluster: RoutedCluster, node: str) -> None:
+    """The others' pings through the tunnel notice that the node is cut off, and that it is back."""
+
+    def await_silence(expected: str | None) -> None:
+        def silence() -> object:
+            return cluster.get(f"node {node}")["metadata"]["labels"].get("tern.dev/silent")
+
+        eventually(lambda: silence() == expected, 60, f"the silence of {node} is {expected}")
+
+    await_silence(None)
+    with cluster.hosts.cut_off(node):
+        await_silence("lost")
+    await_silence(None)
+
+
 class Background:
     """Calls `step` in a thread for as long as the block lasts."""
 

@@ -8,7 +8,7 @@ import socket
 
 import pytest
 
-from encrypted_traffic import NAT, PORT, Capture, Chatter, configure_switch, findings, key_of
+from encrypted_traffic import NAT, PORT, Capture, Chatter, check_node_loss, configure_switch, findings, key_of
 from procedures import scripts
 from real_nodes import wait_for
 from routed_cluster import RoutedCluster
@@ -68,6 +68,7 @@ def test_pod_traffic_is_encrypted_as_the_manual_says():
                     chatter.await_all()
                     assert carries_full_packets(near, far)
                     assert "goes through WireGuard" in hosts.run(["node-2"], check)
+                    check_node_loss(cluster, "node-1")
 
                     for node in ("node-1", "node-2"):
                         old = key_of(cluster, node)
@@ -92,8 +93,8 @@ def test_pod_traffic_is_encrypted_as_the_manual_says():
                 chatter.await_all(PUBLIC)
                 assert carries_full_packets(near, far)
         assert containers(cluster) == first_containers
-        remains = "ip link; ip route; nft list tables; ls /var/lib/tern-node; cat /proc/*/comm 2>&1 || true"
-        remains = hosts.run(list(ADDRESSES), remains)
+        remains = "ip link; ip route; ip rule; nft list tables; ls /var/lib/tern-node\n"
+        remains = hosts.run(list(ADDRESSES), remains + "cat /proc/*/comm 2>&1 || true")
         assert not [
             word for word in ("tern-wg", "blackhole", "tern-encryption", "wireguard") if word in remains
         ]
@@ -129,3 +130,16 @@ def test_two_sites_behind_nat_need_a_forwarded_port():
             cluster.hosts.run(["master-1"], "ip link delete tern-wg")
             chatter.await_all()
     assert capture.clear == []
+
+
+@pytest.mark.slow
+def test_a_restore_says_that_it_does_not_encrypt_unless_it_is_told_to():
+    with RoutedCluster({"master-1": "10.0.0.11"}) as cluster:
+        hosts, note = cluster.hosts, "Pod traffic is not encrypted"
+        hosts.run(["master-1"], "tern backup save clear.backup")
+
+        restore = "tern reset --force --yes; tern init --restore clear.backup"
+        assert note in hosts.run(["master-1"], restore, timeout=600)
+        assert note not in hosts.run(["master-1"], restore + " --pod-encryption on", timeout=600)
+
+        wait_for(lambda: "goes through WireGuard" in "".join(findings(cluster, "master-1")))

@@ -20,6 +20,7 @@ from encrypted_traffic import (
     PORT,
     Capture,
     Chatter,
+    check_node_loss,
     configure_switch,
     findings,
     key_of,
@@ -262,6 +263,17 @@ def test_nothing_leaves_in_clear_without_the_device_and_the_rules(encrypted):
     encrypted.hosts.run(["node-1"], "systemctl start tern")
 
 
+def test_nothing_for_a_service_leaves_in_clear_without_the_proxys_rules(encrypted):
+    encrypted.hosts.run(["node-1"], "systemctl stop tern; nft flush ruleset")
+
+    for kind, address in ((socket.AF_INET, "10.96.0.10"), (socket.AF_INET6, "fd00:10:96::a")):
+        with encrypted.pods["node-1"].network.entered(), socket.socket(kind, socket.SOCK_DGRAM) as sender:
+            sender.sendto(MARKER, (address, 53))
+    encrypted.chatter.await_all()
+
+    encrypted.hosts.run(["node-1"], "systemctl start tern")
+
+
 def test_a_flushed_table_returns(encrypted):
     encrypted.hosts.run(["node-1"], "nft flush table inet tern-encryption")
 
@@ -275,6 +287,7 @@ def start_as_after_a_boot(cluster, host):
     )
     script = "systemctl stop tern; rm -f /run/tern/kubelet.pid\n" + forwarding.format(0)
     script += "nft flush ruleset; ip link delete tern-wg || true\n"
+    script += "ip -4 rule flush priority 1116; ip -6 rule flush priority 1116\n"
     script += "ip -4 route flush protocol 116; ip -6 route flush protocol 116; systemctl start tern"
     cluster.hosts.run([host], script)
     wait_for(lambda: cluster.hosts.path(host, "/run/tern/kubelet.pid").exists())
@@ -290,6 +303,7 @@ def test_the_guards_are_there_before_the_kubelet_although_the_node_network_does_
 
     assert encrypted.chatter.working_paths() == encrypted.chatter.paths(["master-1", "node-2"])
     assert "drop" in encrypted.hosts.run(["node-1"], "nft list table inet tern-encryption")
+    assert "10.96.0.0/12 iif cni0" in encrypted.hosts.run(["node-1"], "ip rule")
     encrypted.hosts.run(["node-1"], "sed -i '$d' /etc/tern/machine.yaml; systemctl restart tern")
 
 
@@ -325,15 +339,22 @@ def test_the_doctor_says_why_a_node_has_no_tunnel(encrypted):
 
 
 def test_a_lost_node_is_noticed_through_the_tunnel(encrypted):
-    def silence():
-        return encrypted.get("node node-2")["metadata"]["labels"].get("tern.dev/silent")
+    check_node_loss(encrypted, "node-2")
 
-    wait_for(lambda: silence() is None)
 
-    with encrypted.hosts.cut_off("node-2"):
-        wait_for(lambda: silence() == "lost")
+def test_going_back_to_a_backup_from_before_keeps_it_on(cluster):
+    cluster.hosts.run(["master-1"], "tern settings --pod-encryption off; tern backup save clear.backup")
+    cluster.hosts.run(["master-1"], TURN_ON)
+    keys = [cluster.hosts.path(machine, KEY_FILE).read_bytes() for machine in MACHINES]
 
-    wait_for(lambda: silence() is None)
+    with Capture(cluster) as capture:
+        script = "systemctl stop tern; tern recover --yes --snapshot clear.backup"
+        cluster.hosts.run(["master-1"], script, timeout=600)
+        wait_for(lambda: all(key_of(cluster, machine) for machine in MACHINES), timeout=180)
+        cluster.chatter.await_all()
+
+    assert capture.clear == []
+    assert keys == [cluster.hosts.path(machine, KEY_FILE).read_bytes() for machine in MACHINES]
 
 
 def test_the_private_key_is_in_no_backup_bundle_log_or_command_line(encrypted):
@@ -369,7 +390,7 @@ def test_a_machine_joins_only_with_wireguard_and_a_reset_leaves_nothing(encrypte
 
     encrypted.hosts.run(["node-3"], "tern reset --yes")
 
-    script = "ip link; ip route; ip -6 route; nft list tables\n"
+    script = "ip link; ip route; ip -6 route; ip rule; ip -6 rule; nft list tables\n"
     script += "find /var/lib/tern* /run/wireguard/* 2>/dev/null || true"
     remains = encrypted.hosts.run(["node-3"], script)
     assert not [word for word in ("tern-wg", "blackhole", "tern-encryption", "wireguard") if word in remains]

@@ -1,6 +1,7 @@
 import KubeObject
 import MachineState
 import Testing
+import WireGuard
 
 @testable import MachineBackup
 
@@ -35,6 +36,23 @@ import Testing
     #expect(try codec(merged).decode(codec(past).encode(secret, key: key), key: key)?.name == "kept")
     #expect(try codec(present).decode(codec(merged).encode(secret, key: key), key: key)?.name == "kept")
     #expect(EncryptionMerge.adding(past, to: merged, for: ["secrets"]) == merged)
+  }
+
+  @Test(arguments: ["secrets", "configmaps"])
+  func `a restored cluster-info has the present pod encryption`(encrypted: String) throws {
+    let codec = try codec(configuration(encrypted, letter: "a"))
+    let key = Array(RestoredClusterInfo.key(under: "/registry").utf8)
+    let info: JSONValue = [
+      "apiVersion": "v1", "kind": "ConfigMap", "metadata": ["name": "cluster-info"],
+      "data": ["kubeconfig": "x"],
+    ]
+    let past = try codec.encode(PodEncryption.off.published(in: info), key: key)
+
+    let edited = try #require(RestoredClusterInfo.publishing(.on, in: past, codec: codec))
+
+    let restored = try #require(try codec.decode(edited, key: key))
+    #expect(restored["data"] == ["kubeconfig": "x", "tern.dev.pod-encryption": "on"])
+    #expect(RestoredClusterInfo.publishing(.off, in: past, codec: codec) == nil)
   }
 
   @Test func `a retired KMS plugin is not merged, and its objects are unreadable`() throws {

@@ -1,5 +1,6 @@
 import KubeObject
 import KubeTypes
+import MachineState
 import Testing
 import WireGuard
 
@@ -33,5 +34,14 @@ import WireGuard
       of: [try node("a", unreached: ["b"]), try node("b")], toward: .preparing)
 
     #expect(progress.awaited == ["a"] && progress.lines.contains("a gets no WireGuard handshake with b"))
+  }
+
+  @Test func `a restore says that it leaves pod traffic in clear`() {
+    var settings = ClusterSettings(name: "a", masters: [])
+    let inClear = SetupReport.note(onRestored: settings)
+    settings.podEncryption = .on
+
+    #expect(inClear?.hasPrefix("Pod traffic is not encrypted") == true)
+    #expect(SetupReport.note(onRestored: settings) == nil)
   }
 }

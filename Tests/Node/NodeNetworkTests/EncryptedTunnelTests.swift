@@ -1,3 +1,4 @@
+import Foundation
 import HostNetworking
 import KubeObject
 import KubeTypes
@@ -115,6 +116,53 @@ import WireGuard
     (host.savedTunnel, host.hasCorruptTunnel, host.encryptedLink) = (nil, true, EncryptedLink())
 
     #expect((stale + [plan()]).allSatisfy { $0.encryptedTunnel?.isEnforced == true })
+  }
+
+  @Test mutating func `a record that cannot follow to on does not stay at preparing`() async throws {
+    let directory = NSTemporaryDirectory() + "tern-wireguard-" + UUID().uuidString
+    defer { try? FileManager.default.removeItem(atPath: directory) }
+    let (node, enforced) = (
+      EncryptionConfigurator(directory: directory), try #require(plan().encryptedTunnel)
+    )
+    view.encryption["cluster-info"] = .preparing
+    try await node.save(try #require(plan().encryptedTunnel))
+    // As on a full disk, the replacement cannot be written.
+    let replacement = directory + "/tunnel.json.new"
+    try FileManager.default.createDirectory(atPath: replacement, withIntermediateDirectories: false)
+
+    await #expect(throws: (any Error).self) { try await node.save(enforced) }
+    let booted = EncryptionConfigurator(directory: directory)
+    (host.savedTunnel, host.hasCorruptTunnel) = await (booted.saved, booted.isCorrupt)
+    try FileManager.default.removeItem(atPath: replacement)
+    try await node.save(enforced)
+
+    #expect(host.encryption == .on)
+    #expect(await EncryptionConfigurator(directory: directory).saved == enforced)
+  }
+
+  @Test mutating func `the Services' ranges are guarded unless a node is in them, also while unknown`() throws
+  {
+    view.serviceRanges = ["kubernetes": [CIDR("10.96.0.0/12")!], "mistake": [CIDR("192.0.2.2/31")!]]
+
+    let tunnel = try #require(plan().encryptedTunnel)
+    (host.savedTunnel, view.serviceRanges) = (EncryptedTunnel(tunnel.json), [:])
+
+    #expect(tunnel.serviceRanges.map(\.text) == ["10.96.0.0/12"] && plan().encryptedTunnel == tunnel)
+  }
+
+  @Test func `only the rules for Services that differ are changed`() {
+    let listed = ["10.96.0.0/12", "10.1.0.0/16"].map {
+      "1116:\tfrom all to \($0) iif cni0 [detached] blackhole\n"
+    }
+
+    let commands = ServiceGuard.commands(
+      for: [CIDR("10.96.0.0/12")!, CIDR("10.2.0.0/16")!], listed: listed.joined())
+
+    #expect(
+      commands == [
+        "rule add priority 1116 iif cni0 to 10.2.0.0/16 blackhole",
+        "rule delete priority 1116 iif cni0 to 10.1.0.0/16 blackhole",
+      ])
   }
 
   @Test(arguments: [nil, "c"])

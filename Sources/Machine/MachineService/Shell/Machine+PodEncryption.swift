@@ -20,10 +20,8 @@ extension Machine {
         .podEncryption,
       published != current
     else { return false }
-    var info = info
-    info.set("data", PodEncryption.infoKey, to: .string(current.rawValue))
     let path = RequestText.path(.configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name)
-    _ = try await client.raw("PUT", path, body: info.encoded())
+    _ = try await client.raw("PUT", path, body: current.published(in: info).encoded())
     if let published {
       logger.notice(
         "changed the pod encryption in cluster-info from \(published.rawValue) to \(current.rawValue)")

@@ -114,6 +114,9 @@ struct SetupRunner {
         report.notes.append("The backup is from a rotation of the CAs. Complete that with `\(command)`.")
       }
       if let backup { report.notes.append(backup.note) }
+      if backup?.isTrial == false, let note = SetupReport.note(onRestored: try knownSettings()) {
+        report.notes.append(note)
+      }
     case .createTokens: try await createTokens()
     case .awaitNode: try await awaitNode()
     case .writeKubeconfig:

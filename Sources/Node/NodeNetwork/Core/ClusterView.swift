@@ -57,6 +57,8 @@ struct ClusterView: Equatable, Sendable {
   var pods: [ObjectKey: [PortMapping]] = [:]
   /// What cluster-info says, under its name.
   var encryption: [String: PodEncryption] = [:]
+  /// By the names of their ServiceCIDRs.
+  var serviceRanges: [String: [CIDR]] = [:]
 
   /// No route leads to an arbiter, so it is pinged at its own addresses.
   var arbiterAddresses: [String: [IPAddress]] { nodes.filter(\.value.isArbiter).mapValues(\.nextHops) }
@@ -78,6 +80,7 @@ struct ClusterView: Equatable, Sendable {
       nodeAddresses: own?.addresses ?? [], clusterRanges: clusterRanges, mode: mode,
       nextHops: own?.nextHops ?? [])
     network.encryption = encryption.values.first
+    network.serviceRanges = Set(serviceRanges.values.joined().map(\.canonical)).sorted { $0.text < $1.text }
     network.hasEncryptingNode = nodes.values.contains { $0.encryption.state == .on }
     if nodes[name] != nil {
       var seen = Set(network.nodeAddresses)

@@ -27,6 +27,8 @@ package struct DesiredNetwork: Equatable, Sendable {
   var encryption: PodEncryption?
   /// Whether any node reports that it encrypts. That decides for a new node, if the cluster does not say.
   var hasEncryptingNode = false
+  /// Those of the cluster IPs. Empty until they are known.
+  var serviceRanges: [CIDR] = []
   /// By their names, the other nodes that run pods.
   var claims: [String: PeerClaim] = [:]
 }

@@ -23,6 +23,8 @@ struct EncryptedTunnel: Equatable, Sendable {
   /// Nil while no link has an address of the Node.
   var mtu: Int?
   var peers: [Peer] = []
+  /// Those of `ServiceGuard`.
+  var serviceRanges: [CIDR] = []
 
   var state: PodEncryption { isEnforced ? .on : .preparing }
   /// As with VXLAN, the node has the first address of each range, which the host-local plugin gives to no pod.
@@ -60,6 +62,10 @@ extension EncryptedTunnel {
     var tunnel = EncryptedTunnel(
       isEnforced: isEnforced, podRanges: desired.podRanges, guardedRanges: wide + narrow,
       mtu: host.link(withOneOf: desired.nodeAddresses).map { max($0.mtu - overhead, minimum) })
+    let services =
+      desired.serviceRanges.isEmpty ? host.savedTunnel?.serviceRanges ?? [] : desired.serviceRanges
+    let machines = desired.nodeAddresses + routes.map(\.nextHop)
+    tunnel.serviceRanges = services.filter { range in !machines.contains(where: range.contains) }
     var (keyless, keys) = ([String](), Set<String>())
     let byNode = Dictionary(grouping: routes) { desired.nodeNames[$0.destination] ?? "" }
     for (name, routes) in byNode.sorted(by: { $0.key < $1.key }) {
@@ -99,6 +105,7 @@ extension EncryptedTunnel {
     self.init(
       isEnforced: state == .on, podRanges: ranges(json, "podRanges"),
       guardedRanges: ranges(json, "guardedRanges"), mtu: json["mtu"]?.int)
+    serviceRanges = ranges(json, "serviceRanges")
     peers = json.array(at: "peers").map {
       Peer(
         name: $0.string(at: "name"), key: $0.string(at: "key"), ranges: ranges($0, "ranges"),
@@ -118,7 +125,7 @@ extension EncryptedTunnel {
     return [
       "state": .string(state.rawValue), "podRanges": list(podRanges.map(\.text)),
       "guardedRanges": list(guardedRanges.map(\.text)), "mtu": mtu.map { .integer(Int64($0)) } ?? .null,
-      "peers": .array(peers),
+      "serviceRanges": list(serviceRanges.map(\.text)), "peers": .array(peers),
     ]
   }
 }

@@ -48,6 +48,8 @@ package struct NodeNetworkAgent: HostedComponent {
   private static let services = SubscriptionID(1)
   private static let pods = SubscriptionID(2)
   private static let clusterInfo = SubscriptionID(3)
+  /// No pass waits for it. Until it is synced, the node keeps the ranges that it has saved.
+  private static let serviceRanges = SubscriptionID(4)
   private static let resyncPeriod = Duration.seconds(60)
   /// The resync period of a node that may hold addresses. Each resync renews and announces them.
   private static let renewalPeriod = Duration.seconds(10)
@@ -130,6 +132,7 @@ package struct NodeNetworkAgent: HostedComponent {
           Self.clusterInfo,
           Subscription(
             ConfigMap.resource, namespace: "kube-public", fieldSelector: "metadata.name=cluster-info")),
+        .subscribe(Self.serviceRanges, Subscription(ServiceCIDR.resource)),
       ]
     case .watch(_, .synchronized):
       // The neighbors have heard the other machine, so an address that stays is announced again.
@@ -331,7 +334,11 @@ package struct NodeNetworkAgent: HostedComponent {
       // Without the right to read it, the node keeps the state that it has.
       if case .disconnected = update { unsynced.remove(id) }
       return Self.apply(update, to: &view.encryption) {
-        (ConfigMap($0).name, ConfigMap($0).data[PodEncryption.infoKey].flatMap(PodEncryption.init(rawValue:)))
+        (ConfigMap($0).name, ConfigMap($0).data[PodEncryptionKey.name].flatMap(PodEncryption.init(rawValue:)))
+      }
+    case Self.serviceRanges:
+      return Self.apply(update, to: &view.serviceRanges) {
+        (ServiceCIDR($0).name, ServiceCIDR($0).spec.cidrs.compactMap { CIDR($0) })
       }
     default:
       // Without the right to read pods, only the copy of their host ports is missing. Any failure counts, because

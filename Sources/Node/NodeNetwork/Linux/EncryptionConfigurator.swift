@@ -27,7 +27,7 @@ actor EncryptionConfigurator {
   private var hasKey = false
   /// What the disk has.
   private(set) var saved: EncryptedTunnel?
-  /// The disk has a record that cannot be read.
+  /// The disk has a record that cannot be read, or that could not be brought to on.
   private(set) var isCorrupt: Bool
   /// How often in a row `wg` has got no response.
   private var timeouts = 0
@@ -59,6 +59,9 @@ actor EncryptionConfigurator {
     if tunnel.isEnforced {
       do { try await close(tunnel, on: link) } catch { failures.append(error) }
       do { try await loadGuard(of: tunnel) } catch { failures.append(error) }
+      do { try await guardServices(tunnel.serviceRanges, beside: tunnel.guardedRanges) } catch {
+        failures.append(error)
+      }
     }
     var (key, unreached, learned): (NodeKey?, [String], EncryptedTunnel) = (nil, [], tunnel)
     do {
@@ -82,6 +85,17 @@ actor EncryptionConfigurator {
   /// Routes the pods' addresses into a blackhole, unless a better route leads to them.
   func close(_ tunnel: EncryptedTunnel, on link: EncryptedLink) async throws {
     try await NetworkConfigurator.run(link.commands(forBlackholes: tunnel.guardedRanges))
+  }
+
+  /// Only in the families of `blackholes`, so a node that has none starts no process.
+  func guardServices(_ ranges: [CIDR], beside blackholes: some Sequence<CIDR>) async throws {
+    for family in Set(blackholes.map(\.address.family)) {
+      let options = [family == .v4 ? "-4" : "-6"]
+      let commands = ServiceGuard.commands(
+        for: ranges.filter { $0.address.family == family },
+        listed: try await Self.ip.run(options + ServiceGuard.listing))
+      try await NetworkConfigurator.run(commands, options: options)
+    }
   }
 
   func loadGuard(of tunnel: EncryptedTunnel) async throws {
@@ -119,6 +133,7 @@ actor EncryptionConfigurator {
     if empty.kernelRuleCount ?? 0 > 0 {
       try await Self.nft.run(["-f", "-"], input: Array(empty.removal.utf8))
     }
+    try await guardServices([], beside: link.blackholes)
     try await NetworkConfigurator.run(link.commands(forBlackholes: []))
   }
 
@@ -208,9 +223,17 @@ actor EncryptionConfigurator {
     return key
   }
 
-  private func save(_ tunnel: EncryptedTunnel) throws {
-    guard tunnel != saved else { return }
-    try write(tunnel.json.pretty(), to: "tunnel.json")
+  func save(_ tunnel: EncryptedTunnel) throws {
+    guard tunnel != saved || isCorrupt else { return }
+    do { try write(tunnel.json.pretty(), to: "tunnel.json") } catch {
+      // A boot must not find the record of an earlier state. An empty one counts as on, and fits on a full disk.
+      if tunnel.isEnforced, saved?.isEnforced != true, let file = directory.map({ $0 + "/tunnel.json" }) {
+        isCorrupt = true
+        try? DurableFile.write([], to: file)
+        try? DurableFile.syncDirectory(of: file)
+      }
+      throw error
+    }
     (saved, isCorrupt) = (tunnel, false)
   }
 

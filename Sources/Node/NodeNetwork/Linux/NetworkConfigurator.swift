@@ -63,6 +63,7 @@ package actor NetworkConfigurator {
     try await encryption.close(tunnel, on: host.encryptedLink)
     // The first pass repeats what fails from here on, and reports it.
     try? await encryption.loadGuard(of: tunnel)
+    try? await encryption.guardServices(tunnel.serviceRanges, beside: tunnel.guardedRanges)
     guard !host.hasBridge, let present = host.cniConfiguration, let mtu = tunnel.mtu,
       !tunnel.podRanges.isEmpty,
       mtu != CNIConfiguration.mtu(in: present)
@@ -226,11 +227,11 @@ package actor NetworkConfigurator {
     return problems
   }
 
-  static func run(_ commands: [String], with program: Program = ip) async throws {
+  static func run(_ commands: [String], with program: Program = ip, options: [String] = []) async throws {
     guard !commands.isEmpty else { return }
     do {
       try await program.run(
-        ["-force", "-batch", "-"], input: Array((commands.joined(separator: "\n") + "\n").utf8))
+        options + ["-force", "-batch", "-"], input: Array((commands.joined(separator: "\n") + "\n").utf8))
     } catch {
       // `ip` names a command only by its line.
       let failed = error.description.split(separator: "Command failed -:").dropFirst().prefix(3)

@@ -1,3 +1,4 @@
+internal import HostNetworking
 package import KubeObject
 
 /// Whether the packets of pods cross between nodes inside WireGuard.
@@ -10,12 +11,19 @@ package enum PodEncryption: String, Sendable {
   case preparing
   case on
 
-  /// Its key in the ConfigMap `kube-public/cluster-info`.
-  package static let infoKey = "tern.dev.pod-encryption"
   package static let device = "tern-wg"
   /// The UDP port. WireGuard's customary 51820 is often taken by the machine's own VPN.
   package static let port = 8473
 
   /// Nil unless the ConfigMap has a value that this release knows. That never turns encryption off.
-  package init?(clusterInfo: JSONValue) { self.init(rawValue: clusterInfo.string(at: "data", Self.infoKey)) }
+  package init?(clusterInfo: JSONValue) {
+    self.init(rawValue: clusterInfo.string(at: "data", PodEncryptionKey.name))
+  }
+
+  /// Returns the ConfigMap with this value.
+  package func published(in clusterInfo: JSONValue) -> JSONValue {
+    var info = clusterInfo
+    info.set("data", PodEncryptionKey.name, to: .string(rawValue))
+    return info
+  }
 }
