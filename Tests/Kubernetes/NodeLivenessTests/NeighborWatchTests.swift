@@ -14,7 +14,7 @@ private final class WatchHarness {
   private var watch: NeighborWatch
   private var time = ComponentTime(now: Timestamp(seconds: 0), uptime: .seconds(100))
   private var responders: [IPAddress] = []
-  private let addresses = [
+  private var addresses = [
     "b": [IPAddress("192.0.2.2")!], "c": [IPAddress("fd00::3")!, IPAddress("192.0.2.3")!],
   ]
 
@@ -29,6 +29,11 @@ private final class WatchHarness {
 
   func deliver(_ update: WatchUpdate) {
     _ = watch.handle(.watch(NeighborWatch.subscription, update), at: time)
+  }
+
+  func move(_ name: String, to address: String) {
+    addresses[name] = [IPAddress(address)!]
+    watch.setAddresses(addresses)
   }
 
   func pause(for duration: Duration) { time.uptime += duration }
@@ -116,6 +121,22 @@ private final class WatchHarness {
     harness.run(for: .seconds(5))
 
     #expect(harness.reports.isEmpty)
+  }
+
+  @Test
+  func `a neighbor that is late at a new address, as in a tunnel, is not avoided until it has responded`() {
+    let harness = WatchHarness()
+
+    harness.move("c", to: "10.244.3.0")
+    harness.silent = ["c"]
+    harness.run(for: .seconds(5))
+    harness.silent = []
+    harness.run(for: .seconds(2))
+    #expect(harness.reports.isEmpty)
+
+    harness.silent = ["c"]
+    harness.run(for: .seconds(1))
+    #expect(harness.reports == ["c=avoided"])
   }
 
   @Test func `a restart keeps a finding until the neighbor responds`() {
