@@ -3,6 +3,7 @@
 Only that node is a guest. Its peer is a master in namespaces, whose switch sees all that passes between them.
 """
 
+import http.client
 import shutil
 from pathlib import Path
 
@@ -23,8 +24,20 @@ spec:
   containers:
   - name: main
     image: localhost/tern-demo:latest
-    command: [sh, -c, "httpd -p 8080 -h /www; while :; do wget -qT 2 -O- 'http://%s:8080/?%s'; sleep 1; done"]
+    command:
+    - sh
+    - -c
+    - |
+      trap exit TERM
+      httpd -p 8080 -h /www
+      while :; do timeout 10 wget -qO- 'http://%s:8080/?%s'; sleep 1; done
 """
+
+
+def await_peer(guest, peer):
+    # Without a limit, an attempt that begins before the handshake would wait for TCP's long backoff.
+    command = f"busybox timeout 10 busybox wget -qO- http://{peer.addresses[0]}:8080"
+    wait_for(lambda: guest.run(command).strip() == peer.name, "the guest reaches the master's pod")
 
 
 def await_traffic(cluster, guest, peer):
@@ -34,12 +47,11 @@ def await_traffic(cluster, guest, peer):
             return (
                 container(pod).get("ready") and fetch(peer.network, pod["status"]["podIP"], 8080) == "sender"
             )
-        except OSError:
+        except (OSError, http.client.HTTPException):
             return False
 
     wait_for(works, "the master's pod reaches that of the guest")
-    command = f"busybox wget -qO- http://{peer.addresses[0]}:8080"
-    wait_for(lambda: guest.run(command).strip() == peer.name, "the guest reaches the master's pod")
+    await_peer(guest, peer)
 
 
 def turn_on(cluster, guest):
@@ -65,8 +77,9 @@ def boot_without_api(cluster, guest, peer):
 
     guest.reboot()
 
-    command = f"busybox wget -qO- http://{peer.addresses[0]}:8080"
-    wait_for(lambda: guest.run(command).strip() == peer.name, "the tunnel is back")
+    # sshd may be up before Tern, and until then the machine's own programs have only the default route.
+    wait_for(lambda: "blackhole" in guest.run("ip route"), "the guards are back")
+    await_peer(guest, peer)
     assert '"mtu": 1440' in guest.run("cat /etc/cni/net.d/10-tern.conflist")
     cluster.hosts.run(["master-1"], "systemctl start tern")
 
@@ -98,5 +111,5 @@ def test_pod_traffic_goes_through_the_kernels_wireguard(deb, tmp_path):
 
         guest.run("tern reset --yes")
 
-        remains = guest.run("ip link; ip route; nft list tables")
+        remains = guest.run("ip link; ip route; ip rule; nft list tables")
         assert not [word for word in ("tern-wg", "blackhole", "tern-encryption") if word in remains]
