@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from machine_cluster import ETCDCTL, address_of
+from machine_cluster import ETCDCTL
 from maintenance import (
     annotations,
     cordoned,
@@ -24,9 +24,9 @@ from steady_requests import without_failure
 pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(1500)]
 
 FIRST = "master-1"
-NODE_PORT = 30080
-# The drains have to move its address.
-POOL = "--load-balancer-pool 10.0.0.200"
+# The drains have to move this address.
+BALANCED = ("10.0.0.200", 80)
+POOL = f"--load-balancer-pool {BALANCED[0]}"
 # The directory gets a small file system of its own.
 FILL_DISK = """
     mkdir /run/disk; mount -t tmpfs -o size=400m tmpfs /run/disk; cp -a /var/lib/tern/. /run/disk
@@ -42,7 +42,7 @@ REPAIR_DISK = """
 
 def deploy_balanced_application(cluster):
     deploy_application(cluster)
-    spec = {"type": "LoadBalancer", "ports": [{"port": 80, "nodePort": NODE_PORT}]}
+    spec = {"type": "LoadBalancer"}
     cluster.kubectl(f"patch service/steady --patch '{json.dumps({'spec': spec})}'")
     cluster.kubectl("wait service/steady --for=condition=tern.dev/AddressHeld --timeout=2m")
 
@@ -72,24 +72,8 @@ def wait_until_finished(cluster):
     wait_until_whole(cluster)
 
 
-class NodePortClient(ServiceClient):
-    """Enters through the first master and, when that reboots, through the second, as a load balancer would.
-
-    A LoadBalancer address of the pool does not do: its move breaks the connections that are open just then.
-    """
-
-    def __init__(self, cluster):
-        super().__init__((address_of(FIRST), NODE_PORT))
-        self.cluster = cluster
-
-    def step(self):
-        if FIRST in self.cluster.asked("reboot"):
-            self.address = (address_of("master-2"), NODE_PORT)
-        super().step()
-
-
 def serving(cluster):
-    return without_failure([(cluster.hosts.switch.pid, NodePortClient(cluster))])
+    return without_failure([(cluster.hosts.switch.pid, ServiceClient(BALANCED))])
 
 
 def interrupt(cluster, host, arguments, at):

@@ -45,6 +45,27 @@ while True:
     connection.sendall(f"{NAME} {peer[0].removeprefix('::ffff:')}".encode())
     connection.close()
 """
+# Sends back what it gets, on connections that stay open.
+REPEAT = """
+import socket, threading
+def repeat(connection):
+    while data := connection.recv(99):
+        connection.sendall(data)
+server = socket.create_server(("::", 81), family=socket.AF_INET6, dualstack_ipv6=True)
+print(flush=True)
+while True:
+    threading.Thread(target=repeat, args=[server.accept()[0]]).start()
+"""
+# What a proxy makes of a Service with that server as its endpoint.
+PROXY_RULES = """table inet proxy {
+    chain in {
+        type nat hook prerouting priority -100
+        ip daddr 192.0.2.200 tcp dport 81 dnat ip to %s
+        ip6 daddr 2001:db8::200 tcp dport 81 dnat ip6 to %s
+    }
+    chain out { type nat hook postrouting priority 100; ct status dnat masquerade; }
+}
+"""
 ASK = "import socket, sys; print(socket.create_connection((sys.argv[1], 80), 5).recv(99).decode())"
 
 
@@ -234,6 +255,11 @@ def who_answers(address, port=80):
         return type(error)
 
 
+def is_announced(network, node, addresses):
+    hardware = json.loads(node.run("ip", "-json", "link", "show", "eth0"))[0]["address"]
+    return all(hardware in network.hub.run("ip", "neighbor", "show", address) for address in addresses)
+
+
 @needs_root
 def test_pods_keep_their_addresses_inside_the_cluster_and_are_masqueraded_outside(network):
     one, two = network.pods
@@ -378,11 +404,7 @@ def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
     eventually(lambda: holders() == [second], 20, "the first node releases them")
 
     # Only the announcements can update the hub's neighbor table, because it sends nothing in the meantime.
-    def is_announced():
-        hardware = json.loads(second.run("ip", "-json", "link", "show", "eth0"))[0]["address"]
-        return all(hardware in network.hub.run("ip", "neighbor", "show", address) for address in addresses)
-
-    eventually(is_announced, 20, "the neighbors are told")
+    eventually(lambda: is_announced(network, second, addresses), 20, "the neighbors are told")
     assert [who_answers(address) for address in addresses] == [second.name] * 2
 
     # A node that the API's packets no longer reach hears that another has taken over.
@@ -393,6 +415,43 @@ def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
     network.set_ready(second.name, "Unknown")
     eventually(lambda: not lifetimes(second), 60, "the node that is cut off yields")
     assert len(lifetimes(first)) == 2
+
+
+@needs_root
+@own("network")
+def test_connections_outlast_the_move_of_an_address_from_a_cordoned_node(network):
+    addresses, pod = ["192.0.2.200", "2001:db8::200"], network.pods[0]
+    server = network.stack.enter_context(
+        subprocess.Popen([*pod.prefix, sys.executable, "-c", REPEAT], stdout=subprocess.PIPE)
+    )
+    network.stack.callback(server.kill)
+    assert server.stdout.readline()
+    for node in network.nodes:
+        node.run("nft", "-f", "-", input=PROXY_RULES % (pod.address, pod.address6))
+    network.create_service("balanced", type="LoadBalancer", ipFamilyPolicy="RequireDualStack")
+    (first,) = eventually(
+        lambda: [n for n in network.nodes if len(lifetimes(n)) == 2], 20, "a node holds them"
+    )
+    (second,) = (node for node in network.nodes if node is not first)
+
+    def repeats(connection):
+        connection.sendall(b"?")
+        return connection.recv(1) == b"?"
+
+    def connect():
+        return [network.stack.enter_context(socket.create_connection((a, 81), 5)) for a in addresses]
+
+    before = connect()
+    assert all(map(repeats, before))
+
+    network.kube.kubectl("cordon", first.name)
+
+    eventually(lambda: is_announced(network, second, addresses), 20, "the neighbors are told")
+    assert all(map(repeats, before))
+    after = connect()
+    assert all(map(repeats, after))
+    eventually(lambda: "tern-handover" not in second.run("nft", "list", "tables"), 30, "the handover ends")
+    assert all(map(repeats, after))
 
 
 def lifetimes(node):

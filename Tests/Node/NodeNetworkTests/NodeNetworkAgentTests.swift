@@ -88,6 +88,35 @@ import WireGuard
     outputs.compactMap { if case .send(_, let request, _) = $0 { request } else { nil } }
   }
 
+  private mutating func takeAddress(from former: PackedObject) {
+    sync(Self.own, former)
+    deliver(services: .put(Self.service("192.0.2.200", heldBy: "b")))
+    _ = run(for: 1)
+    deliver(services: .put(Self.service("192.0.2.200", heldBy: "a")))
+  }
+
+  @Test mutating func `open connections go on to the former holder from the announcement on, for a while`() {
+    takeAddress(from: Self.node("b", "10.244.2.0/24", at: "192.0.2.12"))
+
+    let (early, late) = (run(for: 9), run(for: 2))
+
+    #expect(early.first?.announced == [Self.address])
+    #expect(early.allSatisfy { $0.handovers.addresses == [IPAddress("192.0.2.12")!: [Self.address]] })
+    #expect(late.last?.handovers == HandoverRules())
+  }
+
+  @Test(arguments: [0, 4]) mutating func `nothing goes on to a former holder that is silent`(after: Int) {
+    let former = Self.node("b", "10.244.2.0/24", at: "192.0.2.12")
+    var silent = former.json
+    silent.set("metadata", "labels", "tern.dev/silent", to: "avoided")
+    takeAddress(from: former)
+    if after > 0 { _ = run(for: after) }
+
+    deliver(nodes: .put(PackedObject(silent)))
+
+    #expect(run(for: 1).first?.handovers == HandoverRules())
+  }
+
   @Test mutating func `addresses are only renewed before nodes and services are synced`() {
     deliver(nodes: .replace([Self.own], resourceVersion: "1"))
     _ = agent.hostChanged(at: time)

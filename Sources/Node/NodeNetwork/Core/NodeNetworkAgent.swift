@@ -22,6 +22,7 @@ package struct NodeNetworkAgent: HostedComponent {
     package var announced: [IPAddress] = []
     /// The addresses that another node has taken over. `network` has none of them.
     package var yielded: Set<IPAddress>
+    var handovers = HandoverRules()
     var nodeName = ""
   }
 
@@ -71,6 +72,7 @@ package struct NodeNetworkAgent: HostedComponent {
   private var effects: [Pass] = []
   private var inProgress: Pass?
   private var conflicts = AddressConflicts()
+  private var handovers = AddressHandovers()
   private var dueAt: Duration?
   private var notBefore = Duration.zero
   private var resyncAt = Duration.zero
@@ -147,7 +149,9 @@ package struct NodeNetworkAgent: HostedComponent {
       if unsynced.isEmpty, hasChanged || !wasSynced { schedule(at: time.uptime) }
       if unsynced.isEmpty, !wasSynced { resyncAt = time.uptime }
       own = view.nodes[nodeName] ?? own
+      if id == Self.services { handovers.apply(services: update, on: nodeName, at: time.uptime) }
       guard id == Self.nodes else { return [] }
+      if handovers.apply(nodes: update) { schedule(at: time.uptime) }
       witness.apply(update)
       return Requester.neighbors.tag(neighbors.handle(input, at: time))
     case .response(let id, let response):
@@ -249,9 +253,10 @@ package struct NodeNetworkAgent: HostedComponent {
     let isResync = resyncAt <= uptime
     if isResync { resyncAt = uptime + Self.resyncPeriod }
     var pass = Pass(yielded: conflicts.yielded, nodeName: nodeName)
+    pass.handovers = handovers.rules(in: view, at: uptime)
     if unsynced.isEmpty { outputs += plan(&pass, isResync: isResync) }
     if pass.network?.heldAddresses.isEmpty != true { resyncAt = min(resyncAt, uptime + Self.renewalPeriod) }
-    dueAt = nil
+    dueAt = handovers.deadline
     inProgress = pass
     effects.append(pass)
     return outputs

@@ -25,6 +25,8 @@ package actor NetworkConfigurator {
   private var forwarding: ForwardingRules?
   private var forwardedFamilies: [IPAddress.Family] = []
   private var loadedRuleset: Ruleset?
+  /// Nil at first, because a former process may have left some.
+  private var loadedHandovers: HandoverRules?
   private var announcer = Announcer()
   private var plugins: PluginLinks?
   private let encryption: EncryptionConfigurator
@@ -134,7 +136,9 @@ package actor NetworkConfigurator {
     let host = try await readHost()
     try await Self.run(NetworkPlan(DesiredNetwork(), on: host).commands)
     try await encryption.remove(on: host.encryptedLink)
-    if Self.nft.path != nil { try await Self.nft.run(["-f", "-"], input: Array(Ruleset().removal.utf8)) }
+    if Self.nft.path != nil {
+      try await Self.nft.run(["-f", "-"], input: Array((Ruleset().removal + HandoverRules().script).utf8))
+    }
     guard unlink(cniPath) == 0 || errno == ENOENT else { throw SystemFailure("remove \(cniPath)") }
     try await ForwardingFirewall.remove()
   }
@@ -170,6 +174,9 @@ package actor NetworkConfigurator {
       outcome.problems += await Self.setUpTunnels(plan)
     } catch {
       outcome.problems.append("pods cannot reach addresses outside the cluster: \(error)")
+    }
+    do { try await load(pass.handovers) } catch {
+      outcome.problems.append("a LoadBalancer address that moves here loses its connections: \(error)")
     }
     do { try await Self.run(plan.commands) } catch { outcome.problems.append("\(error)") }
     if plan.encryptedTunnel == nil, pass.network != nil { await endEncryption(plan, on: host, &outcome) }
@@ -247,6 +254,12 @@ package actor NetworkConfigurator {
     // The held addresses must not expire while nft hangs.
     try await Self.nft.run(["-f", "-"], input: Array(ruleset.script.utf8), timeout: .seconds(25))
     loadedRuleset = ruleset
+  }
+
+  private func load(_ handovers: HandoverRules) async throws {
+    guard handovers != loadedHandovers, Self.nft.path != nil else { return }
+    try await Self.nft.run(["-f", "-"], input: Array(handovers.script.utf8), timeout: .seconds(5))
+    loadedHandovers = handovers
   }
 
   private static func forwardingSysctl(_ family: IPAddress.Family) -> NetworkSysctl {
