@@ -18,6 +18,17 @@ import Testing
     #expect(store.count == 2 && store.allSatisfy { $0.contains("10.0.0.12 ") })
   }
 
+  @Test func `an arbiter is opened only to the masters, also for their broadcasts`() {
+    var arbiter = MachineConfiguration.master
+    arbiter.kind = .arbiter
+
+    let openings = PortOpening.all(for: arbiter, on: facts.link, cluster: facts.cluster)
+
+    #expect(openings.allSatisfy { $0.source == "10.0.0.12" })
+    #expect(
+      openings.map { "\($0.transport) \($0.ports)" } == ["tcp [2379, 2380]", "udp [2379]", "udp [6443]"])
+  }
+
   @Test mutating func `only the missing rules are asked for`() throws {
     facts.active[.ufw] = HostFirewall.ufw.commands(
       for: PortOpening.all(for: .master, on: facts.link, cluster: facts.cluster)

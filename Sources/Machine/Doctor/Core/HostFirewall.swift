@@ -23,6 +23,14 @@ struct PortOpening: Sendable, Equatable {
     func opening(_ source: String?, _ transport: String, _ ports: Int...) -> PortOpening {
       PortOpening(source: source, transport: transport, ports: ports)
     }
+    let (api, client) = (MachineLayout.apiServerPort, MachineLayout.storeClientPort)
+    let isArbiter = machine.kind == .arbiter
+    let store = cluster.masters.filter { $0.name != machine.name }.map(\.address.text).flatMap {
+      // A master that has moved looks for the others on the API's port, which on a master is open to the whole link.
+      [opening($0, "tcp", client, MachineLayout.storePeerPort), opening($0, "udp", client)]
+        + (isArbiter ? [opening($0, "udp", api)] : [])
+    }
+    guard !isArbiter else { return store }
     let pods = (cluster.podNetwork ?? ClusterSettings(name: "", masters: []).podNetwork).text
     var openings = [link.text, pods].flatMap {
       [opening($0, "tcp", NodePort.dns, NodePort.kubelet), opening($0, "udp", NodePort.dns)]
@@ -42,19 +50,10 @@ struct PortOpening: Sendable, Equatable {
     // It responds only to its peers, which may be behind NAT.
     if cluster.podEncryption != .off { openings.append(opening(nil, "udp", PodEncryption.port)) }
     guard machine.kind.hasMember else { return openings }
-    let (api, client) = (MachineLayout.apiServerPort, MachineLayout.storeClientPort)
     let floating = MachineLayout.floatingPort
     openings += [opening(nil, "tcp", api, floating), opening(link.text, "udp", api, floating)]
     openings += callers.map { opening($0, "udp", api, floating) }
-    // An arbiter runs only a member.
-    if machine.kind == .arbiter { openings = [] }
-    for master in cluster.masters where master.name != machine.name {
-      let address = master.address.text
-      openings += [
-        opening(address, "tcp", client, MachineLayout.storePeerPort), opening(address, "udp", client),
-      ]
-    }
-    return openings
+    return openings + store
   }
 }
 
