@@ -323,7 +323,7 @@ let moduleTable = """
       RoleArguments ScrapeTargets
     MachineSetup*: CloudController Doctor JoinTokens
     MachineState: CFileUser EtcdClient MasterJoin Netlink WireGuard
-    MachineUpgrade*: MachineMembership Snapshots
+    MachineUpgrade*: MachineMembership Snapshots Supervision
     RoleArguments: ComponentHost
   Sources/Network/
     Certificates*: Host PKI

@@ -18,6 +18,9 @@ extension Node {
   package var silence: NodeSilence? {
     labels[NodeSilence.label].map { NodeSilence(rawValue: $0) ?? .avoided }
   }
+
+  /// Whether waiting for a word from it is in vain. That is no proof that it is off.
+  package var isOutOfContact: Bool { isUnreachable || silence == .lost }
 }
 
 extension Service {

@@ -6,6 +6,7 @@ internal import KubeTypes
 /// Sets the out-of-service taint (KEP-2268) on a Node whose watchdog must have reset it, and removes it when the node is
 /// back. It has no state and measures no time. Each write is conditional on the Node's resource version.
 package struct NodeFencingController: Reconciler {
+  /// This only decides when the witnesses are asked. The proof that a node is off rests on their reports alone.
   private static let unreachable = CacheIndex<Node>("fencing.unreachable") { $0.isOutOfContact ? [""] : [] }
   private static let involved = CacheIndex<Node>("fencing.involved") { node in
     if node.annotations[FencingKey.request] != nil || node.fencingTaint != nil { return [""] }
@@ -88,9 +89,4 @@ package struct NodeFencingController: Reconciler {
     plan.send(.update(node), onSuccess: event)
     return plan
   }
-}
-
-extension Node {
-  /// This only decides when the witnesses are asked. The proof that the node is off rests on their reports alone.
-  fileprivate var isOutOfContact: Bool { isUnreachable || silence == .lost }
 }

@@ -12,6 +12,7 @@ package struct MachineLayout: Sendable, Equatable {
   /// While the floating address changes, the balancers of the newer one elect their holder on this UDP port.
   package static let secondElectionPort = ServerPort.secondElection.rawValue
   package static let unit = "tern.service"
+  package static let watchdogUnit = "tern-watchdog.service"
 
   /// Stands before every path. It is empty except in tests.
   package let root: String

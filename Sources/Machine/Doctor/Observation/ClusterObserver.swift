@@ -47,7 +47,7 @@ struct ClusterObserver {
   func nodes() async -> NodeFacts {
     var facts = NodeFacts(ownName: machine.configuration.name)
     facts.isWatchdogEnabled = SystemObserver.exists(
-      machine.layout.root + "/etc/systemd/system/multi-user.target.wants/tern-watchdog.service")
+      machine.layout.root + "/etc/systemd/system/multi-user.target.wants/" + MachineLayout.watchdogUnit)
     do {
       let list = try await get("/api/v1/nodes")
       facts.nodes = list.array(at: "items").compactMap(NodeFacts.Node.init)

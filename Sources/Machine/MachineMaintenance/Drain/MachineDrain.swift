@@ -10,7 +10,7 @@ package import MachineState
 /// `tern drain` and `tern undrain`. All progress is on the Node and in the settings, so either can be run again.
 package struct MachineDrain {
   /// For nodes, balancers and the scheduler to act on what has been written.
-  private static let settlingTime = Duration.seconds(3)
+  static let settlingTime = Duration.seconds(3)
   /// With `--force`, for an address that no other node can hold, or a volume whose unmount hangs.
   private static let patience = Duration.seconds(30)
 
@@ -69,21 +69,9 @@ package struct MachineDrain {
     return try await connect(as: "`tern undrain \(name)`") { node, master in
       let deadline = DrainDeadline(
         after: timeout, remedy: "Start \(name) or run `tern doctor` there, and then run this command again.")
-      if let master {
-        // This needs only the store, so it also helps when the other API servers have failed.
-        try await master.settings { $0.endDrain(of: name) }
-        try await deadline.run("Starting the servers of \(name)") {
-          try await [master.probe().health.problem].compactMap(\.self)
-        }
-        try await Task.sleep(for: Self.settlingTime)
-      }
       // A wrong name fails at once.
-      _ = try await node.read()
-      try await deadline.run("Uncordoning \(name)") {
-        guard try await node.read().isReady else { return ["its node is not ready"] }
-        try await node.mark(nil)
-        return []
-      }
+      if master == nil { _ = try await node.read() }
+      try await Undrain(node: node, master: master).run(to: MachineUse(), by: deadline)
       return DrainReport(name: name, drained: false)
     }
   }
@@ -103,11 +91,9 @@ package struct MachineDrain {
         let node = NodeDrain(name: name, client: client)
         guard machine.isMaster else { return try await body(node, nil) }
         return try await machine.withStore { store in
-          let masters = try await SettingsStore(store).read()?.masters ?? []
-          guard let target = masters.first(where: { $0.name == name }) else {
+          guard let master = try await MasterDrain(of: name, on: machine, store: store) else {
             return try await body(node, nil)
           }
-          let master = MasterDrain(machine: machine, target: target, store: store)
           guard enclosingRemedy == nil else { return try await body(node, master) }
           // Otherwise two commands could each find that the quorum does not need their master.
           return try await MaintenanceLock.holding(

@@ -10,6 +10,13 @@ struct MasterDrain {
   let target: ClusterSettings.Master
   let store: EtcdClient
 
+  /// Fails unless `name` is a master.
+  init?(of name: String, on machine: Machine, store: EtcdClient) async throws {
+    let masters = try await SettingsStore(store).read()?.masters ?? []
+    guard let target = masters.first(where: { $0.name == name }) else { return nil }
+    (self.machine, self.target, self.store) = (machine, target, store)
+  }
+
   /// Returns them as they are after the change.
   @discardableResult
   func settings(_ change: (inout ClusterSettings) -> Void = { _ in }) async throws -> ClusterSettings {

@@ -53,10 +53,7 @@ struct NodeDrain {
     }
   }
 
-  /// Cordons the Node or, with nil, uncordons it.
-  func mark(_ state: DrainState?) async throws { try await mark(state, isCordoned: state != nil) }
-
-  func mark(_ state: DrainState?, isCordoned: Bool) async throws {
+  func mark(_ state: DrainState?, isCordoned: Bool = true) async throws {
     var patch: JSONValue = ["spec": ["unschedulable": .bool(isCordoned)]]
     let value = state.map { JSONValue.string($0.rawValue) } ?? JSONValue.null
     patch.set("metadata", "annotations", DrainState.annotation, to: value)

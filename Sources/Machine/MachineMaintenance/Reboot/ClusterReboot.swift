@@ -48,12 +48,23 @@ package struct ClusterReboot {
       return try await holdingLock(calls) { lock in
         let current = try await calls.rounds.read()
         // The service of the last machine had the lock. The caller has meant that round, and no new one.
-        guard current != nil || found == nil else {
-          return RebootReport(result: "The unfinished round has ended meanwhile. No new one was begun.")
+        if current == nil, let found {
+          return try await report(ofEnded: found, calls)
         }
         return try await ClusterReboot(calls, options, current).run(holding: lock)
       }
     }
+  }
+
+  private static func report(ofEnded round: RebootRound, _ calls: RebootCalls) async throws -> RebootReport {
+    var report = RebootReport(result: "The unfinished round has ended meanwhile. No new one was begun.")
+    let (facts, _) = try await calls.survey([], for: checkTime) { _ in [] }
+    var ended = round
+    for entry in round.entries where entry.isOpen {
+      ended.update(entry.name) { $0.state = facts.hasRebooted(entry) ? .done : .skipped }
+    }
+    report.list(ended.entries.sorted { $0.name < $1.name })
+    return report
   }
 
   /// Gives the unfinished round up.
@@ -244,7 +255,7 @@ package struct ClusterReboot {
     async throws
   {
     try await lock.confirm()
-    let use = facts.node(entry.name).map { RebootRound.Use($0, in: facts.masters.settings) }
+    let use = facts.node(entry.name).map { MachineUse($0, in: facts.masters.settings) }
     try await save(entry.name) { ($0.state, $0.use) = (.draining, $0.use ?? use) }
     var drain = MachineDrain(of: entry.name, on: calls.machine, timeout: options.timeout)
     drain.enclosingRemedy = "\(entry.name) was not rebooted."

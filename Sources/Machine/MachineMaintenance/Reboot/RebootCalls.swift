@@ -10,8 +10,6 @@ internal import MachineUpgrade
 
 /// The requests of a round of reboots to the API, the store and the masters' own servers.
 struct RebootCalls {
-  /// For balancers to find an API server that has started, and for proxies to find a node that has returned.
-  private static let settlingTime = Duration.seconds(3)
   /// Between two report requests to a machine. A ticket is never much older.
   private static let askingInterval = Duration.seconds(5)
 
@@ -45,7 +43,7 @@ struct RebootCalls {
     while true {
       do {
         if ContinuousClock.now >= nextRequest {
-          let request = String(UInt64.random(in: 0...UInt64.max), radix: 16)
+          let request = UpgradeAnnotations.newID()
           asked = asked.suffix(2) + [request]
           for name in names { try await ask(name, request) }
           nextRequest = .now + Self.askingInterval
@@ -72,7 +70,7 @@ struct RebootCalls {
 
   private func ask(_ name: String, _ request: String) async throws {
     do {
-      try await client.annotate(node: name, [UpgradeAnnotations.Key.reportRequest.rawValue: request])
+      try await client.annotate(node: name, UpgradeAnnotations.requestingReport(request))
     } catch let status as APIStatus where status.isNotFound {
       // The facts will show that it has no Node.
     }
@@ -81,23 +79,10 @@ struct RebootCalls {
   /// Brings a machine that works back to the use that it had before its drain.
   func restore(_ entry: RebootRound.Entry, by deadline: DrainDeadline) async throws {
     guard let use = entry.use else { return }
-    let name = entry.name
-    if entry.isMaster, !use.hasStoppedServers {
-      try await deadline.run("Starting the servers of \(name)") {
-        let settings = try await SettingsStore(store).update { present in
-          var next = try present ?? ClusterSettings.load(machine.layout)
-          next.endDrain(of: name)
-          return next
-        }
-        let view = try await MembershipView.observe(from: machine, settings: settings)
-        return [view.problem(of: name)].compactMap(\.self)
-      }
-    }
-    try await Task.sleep(for: Self.settlingTime)
-    try await deadline.run(use.isCordoned ? "Leaving \(name) cordoned, as it was" : "Uncordoning \(name)") {
-      try await NodeDrain(name: name, client: client)
-        .mark(use.drain.flatMap(DrainState.init(rawValue:)), isCordoned: use.isCordoned)
-      return []
-    }
+    let master = entry.isMaster ? try await MasterDrain(of: entry.name, on: machine, store: store) : nil
+    // Proxies have to find a node that has returned. The start of a master's servers takes that long anyway.
+    if master == nil || use.hasStoppedServers { try await Task.sleep(for: MachineDrain.settlingTime) }
+    try await Undrain(node: NodeDrain(name: entry.name, client: client), master: master).run(
+      to: use, by: deadline)
   }
 }

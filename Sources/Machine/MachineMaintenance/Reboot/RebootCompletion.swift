@@ -45,7 +45,8 @@ package enum RebootCompletion {
     if let problem = try await calls.observe().healthProblem(of: name) {
       throw CommandFailure("this machine stays drained: \(problem)")
     }
-    try await MaintenanceLock.holding(as: "the end of `tern reboot` on \(name)", in: calls.store) { _ in
+    let holder = MaintenanceLock.briefHolderPrefix + "`tern reboot` on \(name)"
+    try await MaintenanceLock.holding(as: holder, in: calls.store) { _ in
       guard var round = try await unfinished(on: machine, calls.rounds), let entry = round[name] else {
         return
       }

@@ -77,7 +77,7 @@ package struct MachineReset: Sendable {
     switch step {
     case .stopWatchdog:
       try await Program("systemctl").run(
-        ["disable", "--now", ResetPlan.watchdogUnit], timeout: .seconds(200))
+        ["disable", "--now", MachineLayout.watchdogUnit], timeout: .seconds(200))
       guard access(layout.root + WatchdogDevice.marker, F_OK) == 0 else { return }
       throw CommandFailure("the watchdog stays armed until an API server responds, or the machine reboots")
     case .leaveMasters(let name):
@@ -85,11 +85,9 @@ package struct MachineReset: Sendable {
       try await MasterMembership.remove(name, from: machine)
     case .stop(let units):
       try await stop(units)
-    case .saveData(let file, let isRequired):
-      if try await saveData(to: file, isRequired: isRequired) {
-        remains.append(
-          "\(file), \(observer.machine?.isArbiter == true ? "a snapshot of the store" : "a backup with the cluster's keys")"
-            + ", not encrypted. Delete it unless you need it.")
+    case .saveData(let copy, let isRequired):
+      if try await save(copy, isRequired: isRequired) {
+        remains.append("\(copy.file), \(copy.kind), not encrypted. Delete it unless you need it.")
       }
     case .retireNode(let name):
       if !(await retireNode(name)) { remains.append(ResetPlan.remainingNode(name)) }
@@ -134,11 +132,12 @@ package struct MachineReset: Sendable {
   }
 
   /// Returns whether it has written the file.
-  private func saveData(to file: String, isRequired: Bool) async throws -> Bool {
+  private func save(_ copy: LastCopy, isRequired: Bool) async throws -> Bool {
     guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
     do {
-      if machine.isArbiter { return try await ArbiterExport(on: machine).save(to: file) != nil }
-      return try await BackupCreation(on: machine, as: .find(), passphrase: nil).runFromDisk(to: file) != nil
+      if copy.form == .snapshot { return try await ArbiterExport(on: machine).save(to: copy.file) != nil }
+      return try await BackupCreation(on: machine, as: .find(), passphrase: nil).runFromDisk(to: copy.file)
+        != nil
     } catch {
       guard !isRequired else { throw CommandFailure("\(error)\nWith --force, the reset goes on without it.") }
       StandardError.print("warning: cannot save the member's data: \(error)")

@@ -31,7 +31,7 @@ package struct ClusterShutdown {
     let masters = (try? ClusterSettings.load(machine.layout).masters.map(\.name)) ?? []
     plan = ShutdownPlan(
       masters: Set(masters + [machine.configuration.name]),
-      reportRequest: String(UInt64.random(in: 0...UInt64.max), radix: 16),
+      reportRequest: UpgradeAnnotations.newID(),
       knownBoots: MachinePower.bootID.map { [machine.configuration.name: $0] } ?? [:])
   }
 

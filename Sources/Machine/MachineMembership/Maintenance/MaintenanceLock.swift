@@ -10,6 +10,8 @@ package final class MaintenanceLock {
   /// Earlier releases take this key too.
   private static let key = Data("/tern/cluster/upgrade".utf8)
   private static let timeToLive: Int64 = 10
+  /// Begins the name of a holder that ends by itself within about a minute, so that others wait for it.
+  package static let briefHolderPrefix = "the end of "
 
   private let client: EtcdClient
   private let holder: Data
@@ -38,14 +40,16 @@ package final class MaintenanceLock {
   /// Call it before each restart. It takes the lock again if that has expired, as it may while the only master
   /// restarts, and throws if another process has it.
   package func confirm() async throws {
-    let deadline = ContinuousClock.now + .seconds(Self.timeToLive + 3)
-    var hasWaited = false
+    let start = ContinuousClock.now
+    var shown: Set<String> = []
     while let other = try await acquire() {
-      guard ContinuousClock.now < deadline else {
+      let isBrief = other.hasPrefix(Self.briefHolderPrefix)
+      guard ContinuousClock.now - start < .seconds(Self.timeToLive + (isBrief ? 90 : 3)) else {
         throw CommandFailure("\(other) is running. Wait until it has ended, or stop it.", status: .busy)
       }
-      if !hasWaited { StandardError.print("waiting for \(other), in case it was killed") }
-      hasWaited = true
+      if shown.insert(other).inserted {
+        StandardError.print("waiting for \(other)" + (isBrief ? "" : ", in case it was killed"))
+      }
       try await Task.sleep(for: .milliseconds(500))
     }
   }

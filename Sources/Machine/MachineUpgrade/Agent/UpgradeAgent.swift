@@ -12,7 +12,7 @@ package struct UpgradeAgent {
 
   private let machine: Machine
   private let version: String
-  private let start = String(UInt64.random(in: 0...UInt64.max), radix: 16)
+  private let start = UpgradeAnnotations.newID()
   private var program = InstalledProgram()
   private var power: PowerAgent
   private var failures = 0

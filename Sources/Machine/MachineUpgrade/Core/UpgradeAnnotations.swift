@@ -45,6 +45,9 @@ package struct UpgradeAnnotations: Sendable, Equatable {
     restartRequest = read(.restartRequest)
   }
 
+  /// The annotation that asks a machine for a current report, which repeats `id`.
+  package static func requestingReport(_ id: String) -> [String: String?] { [Key.reportRequest.rawValue: id] }
+
   /// Returns a merge patch of a Node. Nil removes an annotation.
   static func patch(_ values: KeyValuePairs<Key, String?>) -> JSONValue {
     var patch: JSONValue = [:]

@@ -4,14 +4,10 @@ internal import KubeObject
 package import Logging
 internal import MachineState
 internal import Programs
+internal import Supervision
 
 /// The steps by which this machine goes down. systemd takes the last one.
 package struct MachinePower {
-  private static let watchdogUnit = "tern-watchdog.service"
-  /// The files of the kubelet's `ShutdownLock`, which tern-shutdown.service uses in the same way.
-  private static let requestFile = "/run/tern-shutdown/requested"
-  private static let lockFile = "/run/tern-shutdown/lock"
-
   package static var bootID: String? {
     try? SmallFile.readText(HostIdentifierFile.bootID).filter { !$0.isWhitespace }
   }
@@ -27,7 +23,7 @@ package struct MachinePower {
     let deadline = ContinuousClock.now + min(limit / 6, .seconds(10))
     func systemctl(_ words: String...) async throws {
       let timeout = max(deadline - .now, .seconds(1))
-      try await Program("systemctl").run(words + [Self.watchdogUnit], timeout: timeout)
+      try await Program("systemctl").run(words + [MachineLayout.watchdogUnit], timeout: timeout)
     }
     guard (try? await systemctl("is-active", "--quiet")) != nil else { return }
     hasStoppedWatchdog = true
@@ -38,16 +34,16 @@ package struct MachinePower {
 
   /// Returns when the kubelet has stopped its pods, or at once if none runs. Throws only if the task is cancelled.
   package func stopPods(until deadline: ContinuousClock.Instant) async throws {
-    let lock = open(Self.lockFile, O_RDONLY | O_CLOEXEC)
+    let lock = open(ShutdownFile.lock, O_RDONLY | O_CLOEXEC)
     guard lock >= 0 else { return }
     defer { close(lock) }
-    do { try DurableFile.write([], to: Self.requestFile) } catch {
+    do { try DurableFile.write([], to: ShutdownFile.request) } catch {
       return logger.warning("the pods are left to systemd: \(error)")
     }
     while flock(lock, LOCK_EX | LOCK_NB) != 0 {
       guard ContinuousClock.now < deadline else {
         // A new file has no holder, so tern-shutdown.service does not wait once more.
-        try? SmallFile.replace(Self.lockFile, with: Array("0\n".utf8), mode: 0o600)
+        try? SmallFile.replace(ShutdownFile.lock, with: Array("0\n".utf8), mode: 0o600)
         return logger.warning("the time is up, so the machine goes off although pods still run")
       }
       try await Task.sleep(for: .milliseconds(100))
@@ -63,9 +59,9 @@ package struct MachinePower {
 
   /// Undoes the steps before a `powerOff` that has failed. The kubelet must then be restarted.
   package func resume() async {
-    try? DurableFile.remove(Self.requestFile)
+    try? DurableFile.remove(ShutdownFile.request)
     guard hasStoppedWatchdog else { return }
-    do { try await Program("systemctl").run(["start", Self.watchdogUnit]) } catch {
+    do { try await Program("systemctl").run(["start", MachineLayout.watchdogUnit]) } catch {
       logger.warning("this node does not fence itself: \(error)")
     }
   }

@@ -50,7 +50,7 @@ struct PowerAgent {
     if let request = UpgradeAnnotations(node: json).reportRequest, request != state?.report.response {
       let obstacle =
         isProgramIntact ? await obstacle() : "`tern --version` fails there. Install the package again"
-      let ticket = String(UInt64.random(in: 0...UInt64.max), radix: 16)
+      let ticket = UpgradeAnnotations.newID()
       state?.respond(to: request, ticket: ticket, obstacle: obstacle, at: time)
     }
     if let changes = state?.changes(to: node, at: time), !changes.isEmpty {

@@ -79,13 +79,11 @@ package struct ClusterUpgrade {
 
   /// Asks each machine for a current report, and returns the first plan.
   private mutating func prepare() async throws -> (plan: UpgradePlan, hasBegun: Bool) {
-    let request = UpgradeAnnotations.patch([
-      .reportRequest: String(UInt64.random(in: 0...UInt64.max), radix: 16)
-    ])
+    let request = UpgradeAnnotations.requestingReport(UpgradeAnnotations.newID())
     try await retrying { client in
       for found in try await observer.nodes(client)
       where found.report.running != nil && !options.skipped.contains(found.name) {
-        try await Self.patch(found.name, request, client)
+        try await client.annotate(node: found.name, request)
       }
     }
     let (plan, observed) = try await check(for: Self.checkTime)
@@ -188,6 +186,7 @@ package struct ClusterUpgrade {
   /// Returns the version that the machine runs when it is back. The API may be down meanwhile.
   private func follow(_ step: UpgradePlan.Step, _ client: KubeClient) async throws -> String {
     let deadline = ContinuousClock.now + options.timeout
+    let key = UpgradeAnnotations.Key.restartRequest.rawValue
     var restart = MachineRestart(ending: step.start)
     var (missing, hasStarted) = ("it has not been asked to restart", false)
     repeat {
@@ -196,10 +195,10 @@ package struct ClusterUpgrade {
         hasStarted = found.report.start != step.start
         switch restart.next(found) {
         case .request:
-          try await Self.patch(step.name, UpgradeAnnotations.patch([.restartRequest: step.start]), client)
+          try await client.annotate(node: step.name, [key: step.start])
         case .wait(let reason): missing = reason
         case .finish:
-          try await Self.patch(step.name, UpgradeAnnotations.patch([.restartRequest: nil]), client)
+          try await client.annotate(node: step.name, [key: nil])
           return found.report.running ?? ""
         }
       } catch {
@@ -208,16 +207,8 @@ package struct ClusterUpgrade {
       try await Task.sleep(for: Self.pause)
     } while ContinuousClock.now < deadline
     // A machine that was only cut off must not restart when nobody is watching.
-    if !hasStarted {
-      try? await Self.patch(step.name, UpgradeAnnotations.patch([.restartRequest: nil]), client)
-    }
+    if !hasStarted { try? await client.annotate(node: step.name, [key: nil]) }
     throw CommandFailure(
       "\(step.name) has not come back within \(options.timeout.components.seconds) s: \(missing)")
-  }
-
-  private static func patch(_ name: String, _ patch: JSONValue, _ client: KubeClient) async throws {
-    _ = try await client.raw(
-      "PATCH", RequestText.path(.nodes, namespace: "", name: name), body: patch.encoded(),
-      contentType: PatchType.merge.rawValue)
   }
 }

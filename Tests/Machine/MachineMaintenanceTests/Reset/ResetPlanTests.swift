@@ -96,9 +96,10 @@ import Testing
   }
 
   @Test mutating func `what may be the last copy is saved before anything is deleted, and stays`() {
-    (facts.membership, facts.backupFile) = (.superseded(by: [], ownsNode: true), "/var/lib/tern/x.backup")
+    let copy = LastCopy(form: .backup, file: "/var/lib/tern/x.backup")
+    (facts.membership, facts.lastCopy) = (.superseded(by: [], ownsNode: true), copy)
 
-    #expect(plan.steps[1] == .saveData(file: "/var/lib/tern/x.backup", isRequired: true))
+    #expect(plan.steps[1] == .saveData(copy, isRequired: true))
     #expect(plan.steps[2] == .deleteOwnNode(through: []))
     let kept = ["volumes", "snapshots", "x.backup", "lost+found"]
     #expect(plan.steps.contains(.clear(directory: "/var/lib/tern", keeping: kept)))

@@ -1,7 +1,3 @@
-internal import KubeObject
-internal import KubeTypes
-internal import MachineState
-
 /// The progress of `tern reboot`, as the store has it in JSON until the last machine is back.
 ///
 /// Invariant: at most one machine `isUnderWay`, and its `use` was stored before anything was done to it.
@@ -10,22 +6,14 @@ struct RebootRound: Sendable, Equatable, Codable {
     case pending, draining, rebooting, done, skipped
   }
 
-  /// How the owner had left a machine, which the round restores.
-  struct Use: Sendable, Equatable, Codable {
-    var isCordoned = false
-    /// The raw value of the Node's `DrainState`.
-    var drain: String?
-    /// Whether the settings listed it among the drained masters.
-    var hasStoppedServers = false
-  }
-
   struct Entry: Sendable, Equatable, Codable {
     var name: String
     var isMaster: Bool
     /// The boot that is to end. It is empty for a machine that is skipped from the start.
     var boot: String
     var state = State.pending
-    var use: Use?
+    /// What the round restores.
+    var use: MachineUse?
     /// The command has run on this machine, so its own service brings it back into use.
     var returnsAlone = false
 
@@ -56,13 +44,5 @@ struct RebootRound: Sendable, Equatable, Codable {
   mutating func update(_ name: String, _ change: (inout Entry) -> Void) {
     if let index = entries.firstIndex(where: { $0.name == name }) { change(&entries[index]) }
     assert(entries.count(where: \.isUnderWay) <= 1, "two machines are out of use at once")
-  }
-}
-
-extension RebootRound.Use {
-  init(_ node: Node, in settings: ClusterSettings) {
-    self.init(
-      isCordoned: node.spec.unschedulable, drain: DrainState(node: node.json)?.rawValue,
-      hasStoppedServers: settings.drains[node.name] != nil)
   }
 }

@@ -34,8 +34,7 @@ struct ResetFacts: Sendable {
 
   var paths: ResetPaths
   var membership = Membership.outside
-  /// Where to save the member's data, if no quorum is known to have it too.
-  var backupFile: String?
+  var lastCopy: LastCopy?
   /// Whether a member's data is here without the files with which to ask about it or to save it.
   var hasStrandedData = false
   var runtime = Runtime.notInstalled

@@ -22,8 +22,8 @@ struct ResetPlan: Equatable, Sendable {
     case leaveMasters(name: String)
     /// Also the processes that run without a unit, and the DNS server, which outlives its node.
     case stop(units: [String])
-    /// Makes a backup from the member's files. Only if `isRequired` does a failure end the reset.
-    case saveData(file: String, isRequired: Bool)
+    /// Makes it from the member's files. Only if `isRequired` does a failure end the reset.
+    case saveData(LastCopy, isRequired: Bool)
     /// After the stop, because a running kubelet would undo it.
     case retireNode(name: String)
     /// Its kubelet may have registered with the recovered cluster before the service has noticed the recovery.
@@ -42,8 +42,6 @@ struct ResetPlan: Equatable, Sendable {
     case clear(directory: String, keeping: [String])
   }
 
-  static let watchdogUnit = "tern-watchdog.service"
-
   private(set) var steps: [Step] = []
   /// Why it must not be carried out.
   private(set) var refusals: [String] = []
@@ -52,7 +50,7 @@ struct ResetPlan: Equatable, Sendable {
   private(set) var remains: [String] = []
 
   init(_ facts: ResetFacts, options: ResetOptions) {
-    if facts.units.contains(Self.watchdogUnit) { steps.append(.stopWatchdog) }
+    if facts.units.contains(MachineLayout.watchdogUnit) { steps.append(.stopWatchdog) }
     leaveCluster(facts, options)
     if let address = facts.floatingAddress { steps.append(.removeAddress(address)) }
     if facts.hasRunNode { removeNode(facts, options) }
@@ -107,10 +105,10 @@ struct ResetPlan: Equatable, Sendable {
       remains.append(Self.remainingMember(name))
     }
     if !facts.units.isEmpty || facts.has(layout.runDirectory) || facts.has(paths.nodeRunDirectory) {
-      steps.append(.stop(units: facts.units.filter { $0 != Self.watchdogUnit }))
+      steps.append(.stop(units: facts.units.filter { $0 != MachineLayout.watchdogUnit }))
     }
-    if let file = facts.backupFile, !options.deletesSnapshots {
-      steps.append(.saveData(file: file, isRequired: !options.force))
+    if let copy = facts.lastCopy, !options.deletesSnapshots {
+      steps.append(.saveData(copy, isRequired: !options.force))
     }
     if let nodeName { steps.append(.retireNode(name: nodeName)) }
     if case .superseded(let masters, true) = facts.membership {
@@ -185,7 +183,7 @@ struct ResetPlan: Equatable, Sendable {
     remains += facts.foreignEntries.map {
       "\(layout.stateDirectory)/\($0), which is not one of Tern's default files. It may hold data or keys."
     }
-    let files = stores.map(\.0) + [facts.backupFile].compactMap(\.self)
+    let files = stores.map(\.0) + [facts.lastCopy?.file].compactMap(\.self)
     let kept = files.map { ResetPaths.split($0).name } + facts.foreignEntries
     clear(layout.stateDirectory, facts, keeping: kept)
     for directory in [paths.nodeRunDirectory, layout.runDirectory, layout.nodeDirectory] {
@@ -237,11 +235,11 @@ struct ResetPlan: Equatable, Sendable {
 extension ResetPlan.Step: CustomStringConvertible {
   var description: String {
     switch self {
-    case .stopWatchdog: "stop and disable \(ResetPlan.watchdogUnit)"
+    case .stopWatchdog: "stop and disable \(MachineLayout.watchdogUnit)"
     case .leaveMasters(let name): "remove the master \(name) from the cluster"
     case .stop(let units):
       units.isEmpty ? "stop Tern's processes" : "stop and disable " + units.joined(separator: ", ")
-    case .saveData(let file, _): "save the member's data and the cluster's keys in \(file)"
+    case .saveData(let copy, _): "save \(copy.contents) in \(copy.file)"
     case .retireNode(let name): "take the Node \(name) out of service"
     case .deleteOwnNode: "delete this machine's Node, if the recovered cluster has it"
     case .removePods(let count):

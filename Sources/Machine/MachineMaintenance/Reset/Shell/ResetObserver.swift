@@ -65,8 +65,10 @@ struct ResetObserver: Sendable {
     let hasData = machine.map { members.contains($0.configuration.name) } ?? false
     facts.hasStrandedData = hasData && !facts.has(layout.settingsFile)
     if hasData, mayHaveLastCopy(facts.membership) {
-      facts.backupFile =
-        "\(layout.stateDirectory)/before-reset-\(CurrentTime.forFileName()).\(facts.isArbiter ? "db" : "backup")"
+      let form: LastCopy.Form = facts.isArbiter ? .snapshot : .backup
+      facts.lastCopy = LastCopy(
+        form: form,
+        file: "\(layout.stateDirectory)/before-reset-\(CurrentTime.forFileName()).\(form.rawValue)")
     }
     if facts.hasRunNode {
       facts.runtime = await runtime()
@@ -89,11 +91,12 @@ struct ResetObserver: Sendable {
   private func units() async -> [String] {
     let separate = Self.separateUnits + members.map { "master@" + $0 }
     let wanted = (try? FileTree.names(in: layout.root + "/etc/systemd/system/multi-user.target.wants")) ?? []
-    let candidates = [ResetPlan.watchdogUnit, MachineLayout.unit] + separate.map { "tern-\($0).service" }
+    let candidates = [MachineLayout.watchdogUnit, MachineLayout.unit] + separate.map { "tern-\($0).service" }
     var found: [String] = []
     for unit in candidates + wanted.filter({ $0.hasPrefix("tern-master@") && !candidates.contains($0) }) {
       let isActive = (try? await Program("systemctl").run(["is-active", "--quiet", unit])) != nil
-      let isArmed = unit == ResetPlan.watchdogUnit && access(layout.root + WatchdogDevice.marker, F_OK) == 0
+      let isArmed =
+        unit == MachineLayout.watchdogUnit && access(layout.root + WatchdogDevice.marker, F_OK) == 0
       if isActive || isArmed || wanted.contains(unit) { found.append(unit) }
     }
     return found

@@ -68,7 +68,7 @@ struct ShutdownPlan {
   /// Asks for tickets. With `holdsPods` it also marks each Node, even a dead one, so that its pods wait for it.
   func announcements(holdsPods: Bool) -> [Write] {
     nodes.map { node in
-      var annotations: [String: String?] = [UpgradeAnnotations.Key.reportRequest.rawValue: reportRequest]
+      var annotations = UpgradeAnnotations.requestingReport(reportRequest)
       if holdsPods { annotations[PowerKey.shutdown] = node.powerReport?.boot ?? node.status.nodeInfo.bootID }
       return Write(name: node.name, annotations: annotations)
     }
@@ -79,7 +79,7 @@ struct ShutdownPlan {
     nodes.contains { node in
       // Just after a boot, a Node may still be lost, or unreachable.
       if let boot = stoppedBefore[node.name], boot == node.powerReport?.boot { return true }
-      return state(of: node) == .silent && !node.isAbsent
+      return state(of: node) == .silent && !node.isOutOfContact
     }
   }
 
@@ -96,5 +96,7 @@ struct ShutdownPlan {
   }
 
   /// Whether nothing is left to ask for or to watch.
-  var isFinished: Bool { !nodes.contains { [.ready, .stopping].contains(state(of: $0)) && !$0.isAbsent } }
+  var isFinished: Bool {
+    !nodes.contains { [.ready, .stopping].contains(state(of: $0)) && !$0.isOutOfContact }
+  }
 }

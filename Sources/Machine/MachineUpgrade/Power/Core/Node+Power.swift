@@ -13,13 +13,11 @@ extension Node {
     isReady && status.nodeInfo.bootID == boot
   }
 
-  /// Whether waiting for a word from it is in vain.
-  package var isAbsent: Bool { isUnreachable || silence == .lost }
-
   /// Whether it is to switch itself off in this turn, and still needs the API for that.
   package func isStopping(last: Bool) -> Bool {
     guard let request = powerRequest, case .powerOff(last, _) = request.action, let report = powerReport
     else { return false }
-    return request.boot == report.boot && report.progress != .stopped && report.failure == nil && !isAbsent
+    return request.boot == report.boot && report.progress != .stopped && report.failure == nil
+      && !isOutOfContact
   }
 }
