@@ -6,14 +6,12 @@ extension KubeConfig {
   package func withClient<Value>(
     timeout: Duration = .seconds(10), _ body: (KubeClient) async throws -> Value
   ) async throws -> Value {
-    try await withClient(timeout: timeout, monitorsServers: false, body)
+    try await withClient(timeout: timeout, options: KubeClient.Options(), body)
   }
 
   func withClient<Value>(
-    timeout: Duration = .seconds(10), monitorsServers: Bool, _ body: (KubeClient) async throws -> Value
+    timeout: Duration = .seconds(10), options: KubeClient.Options, _ body: (KubeClient) async throws -> Value
   ) async throws -> Value {
-    var options = KubeClient.Options()
-    options.monitorsServers = monitorsServers
     var client = try KubeClient(self, group: MultiThreadedEventLoopGroup.singleton, options: options)
     defer { client.close() }
     client.timeout = timeout

@@ -95,7 +95,11 @@ package struct Machine: Sendable {
   ) async throws -> Value {
     var config = try kubeconfig()
     if let servers = masters?.apiServers, !servers.isEmpty { config.servers = servers }
+    var options = KubeClient.Options()
     // The services of all nodes would add so many pings that the servers would slow those of the components.
-    return try await config.withClient(monitorsServers: isMaster, body)
+    options.monitorsServers = isMaster
+    // A UPS may call `tern shutdown` just after a master has lost power, and that waits only 10 s for a node's report.
+    if !isMaster { options.pingAfter = .seconds(3) }
+    return try await config.withClient(options: options, body)
   }
 }

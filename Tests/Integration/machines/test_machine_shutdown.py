@@ -118,6 +118,18 @@ def test_a_dead_master_and_a_node_that_is_cut_off_hold_nothing_up(cluster):
     assert "node-2" not in cluster.asked("poweroff")
 
 
+def test_nodes_go_off_although_the_master_that_they_watch_has_just_lost_power(cluster):
+    # Nodes prefer the first server.
+    cluster.hosts.run(cluster.nodes, "systemctl restart tern")
+    until(lambda: set(states(tern(cluster, FIRST, "shutdown --dry-run")).values()) == {"ready"})
+    cluster.cut_power(FIRST)
+
+    report = tern(cluster, "master-2", "shutdown --yes")
+
+    assert [name for name, state in states(report).items() if state != "stopped"] == [FIRST]
+    cluster.wait_until_off(cluster.machines)
+
+
 def test_the_machines_go_on_without_the_command_and_the_quorum_and_after_a_crash(cluster):
     command = cluster.hosts.start(FIRST, "echo $$ >pid; exec tern shutdown --yes")
     accepted = (line for line in command.stdout if "has accepted" in line)

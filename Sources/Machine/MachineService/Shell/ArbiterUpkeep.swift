@@ -11,7 +11,10 @@ internal import StoreAdministration
 
 /// What an arbiter's service does beside running the member. It shares the service's process, which saves memory.
 struct ArbiterUpkeep: Sendable {
-  private static let interval = Duration.seconds(1)
+  private static let interval = Duration.milliseconds(500)
+  /// For the masters' responses. The one whose silence has caused the election must not delay the transfer, and one that
+  /// is slow gets the second.
+  private static let probeTimeouts = [Duration.milliseconds(250), .seconds(2)]
 
   let machine: Machine
 
@@ -48,12 +51,16 @@ struct ArbiterUpkeep: Sendable {
         try await Task.sleep(for: Self.interval)
         let status = try await own.status()
         guard status.leader == status.header.memberID else { continue }
-        // A master that is silent must not delay this for long. One that is slow gets the next attempt.
-        let view = try await MembershipView.observe(from: machine, .store, timeout: Self.interval * 2)
-        for heir in view.heirsOfArbiter where (try? await own.moveLeader(to: heir.id)) != nil {
-          machine.logger.notice("handed the store's leadership to \(heir.name)")
-          break
-        }
+        try await transferLeadership(of: own)
+      }
+    }
+  }
+
+  private func transferLeadership(of own: EtcdClient) async throws {
+    for timeout in Self.probeTimeouts {
+      let view = try await MembershipView.observe(from: machine, .store, timeout: timeout)
+      for heir in view.heirsOfArbiter where (try? await own.moveLeader(to: heir.id)) != nil {
+        return machine.logger.notice("handed the store's leadership to \(heir.name)")
       }
     }
   }

@@ -121,23 +121,27 @@ struct PowerAgent {
     let (middle, end) = (start + limit / 2, start + limit)
     await power.withdrawPromise(within: limit)
     // The nodes' volumes may need controllers that run on the masters.
-    if goesLast { try await waitForOthers(last: false, until: middle, client) }
+    if goesLast { try await waitForOthers(ofTurns: [false], until: middle, client) }
     try await power.stopPods(until: goesLast ? end : middle)
     state?.report.progress = .stopped
     await publish(client)
     guard goesLast else { return }
-    try await waitForOthers(last: true, until: end, client)
+    // A node may have got its request only after the first wait.
+    try await waitForOthers(ofTurns: [false, true], until: end, client)
     try await Task.sleep(for: Self.lastPause)
   }
 
-  private func waitForOthers(last: Bool, until deadline: ContinuousClock.Instant, _ client: KubeClient)
+  /// A turn is true for the machines that go last.
+  private func waitForOthers(
+    ofTurns turns: [Bool], until deadline: ContinuousClock.Instant, _ client: KubeClient
+  )
     async throws
   {
     var lastResponse = ContinuousClock.now
     while ContinuousClock.now < min(deadline, lastResponse + Self.apiPatience) {
       if let nodes = try? await client.machineNodes() {
-        guard nodes.contains(where: { $0.name != machine.configuration.name && $0.isStopping(last: last) })
-        else { return }
+        let others = nodes.filter { $0.name != machine.configuration.name }
+        guard others.contains(where: { turns.contains(where: $0.isStopping) }) else { return }
         lastResponse = .now
       }
       try await Task.sleep(for: Self.pause)

@@ -133,7 +133,7 @@ actor EncryptionConfigurator {
     if empty.kernelRuleCount ?? 0 > 0 {
       try await Self.nft.run(["-f", "-"], input: Array(empty.removal.utf8))
     }
-    try await guardServices([], beside: link.blackholes)
+    try await guardServices([], beside: link.blackholes.union(saved?.guardedRanges ?? []))
     try await NetworkConfigurator.run(link.commands(forBlackholes: []))
   }
 

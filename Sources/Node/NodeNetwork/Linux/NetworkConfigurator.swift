@@ -258,6 +258,7 @@ package actor NetworkConfigurator {
 
   private func load(_ handovers: HandoverRules) async throws {
     guard handovers != loadedHandovers, Self.nft.path != nil else { return }
+    loadedHandovers = nil
     try await Self.nft.run(["-f", "-"], input: Array(handovers.script.utf8), timeout: .seconds(5))
     loadedHandovers = handovers
   }
