@@ -1,6 +1,6 @@
 """A reboot and a shutdown of a small cluster.
 
-test_machine_reboot.py and test_machine_shutdown.py go deeper.
+test_machine_reboot.py, test_small_cluster_reboots.py and test_machine_shutdown.py go deeper.
 """
 
 import pytest

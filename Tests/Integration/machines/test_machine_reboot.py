@@ -1,32 +1,30 @@
 """`tern reboot` on three masters and two nodes. The tests share a cluster, and each leaves it whole."""
 
-import json
-
 import pytest
 
-from machine_cluster import ETCDCTL
 from maintenance import (
     annotations,
     cordoned,
-    deploy_application,
     follow_manual,
-    pods,
     states,
     tern,
     until,
     wait_until_whole,
 )
 from powered_cluster import PoweredCluster
+from reboot_rounds import (
+    POOL,
+    deploy_balanced_application,
+    problems,
+    serving,
+    stored_round,
+    wait_until_finished,
+)
 from released_binaries import install, released
-from steady_clients import ServiceClient
-from steady_requests import without_failure
 
 pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(1500)]
 
 FIRST = "master-1"
-# The drains have to move this address.
-BALANCED = ("10.0.0.200", 80)
-POOL = f"--load-balancer-pool {BALANCED[0]}"
 # The directory gets a small file system of its own.
 FILL_DISK = """
     mkdir /run/disk; mount -t tmpfs -o size=400m tmpfs /run/disk; cp -a /var/lib/tern/. /run/disk
@@ -38,13 +36,6 @@ REPAIR_DISK = """
     find /var/lib/tern -mindepth 1 -delete; cp -a /run/disk/. /var/lib/tern; umount /run/disk; rmdir /run/disk
     systemctl start tern
 """
-
-
-def deploy_balanced_application(cluster):
-    deploy_application(cluster)
-    spec = {"type": "LoadBalancer"}
-    cluster.kubectl(f"patch service/steady --patch '{json.dumps({'spec': spec})}'")
-    cluster.kubectl("wait service/steady --for=condition=tern.dev/AddressHeld --timeout=2m")
 
 
 @pytest.fixture(scope="module")
@@ -62,20 +53,6 @@ def cluster(shared):
     assert cordoned(shared) == []
 
 
-def stored_round(cluster):
-    text = cluster.hosts.standard_output(FIRST, f"{ETCDCTL} get /tern/cluster/reboot --print-value-only")
-    return {entry["name"]: entry["state"] for entry in json.loads(text)["entries"]} if text.strip() else {}
-
-
-def wait_until_finished(cluster):
-    until(lambda: stored_round(cluster) == {})
-    wait_until_whole(cluster)
-
-
-def serving(cluster):
-    return without_failure([(cluster.hosts.switch.pid, ServiceClient(BALANCED))])
-
-
 def interrupt(cluster, host, arguments, at):
     """Kills the command when it prints that line."""
     command = cluster.hosts.start(host, f"echo $$ >pid; exec tern reboot {arguments}")
@@ -86,10 +63,6 @@ def interrupt(cluster, host, arguments, at):
             print(*lines, "(killed)", sep="")
             return cluster.kill(host, command)
     raise AssertionError(f"the command has ended before {at!r}:\n{''.join(lines)}")
-
-
-def problems(report):
-    return [(problem["machine"], problem["kind"]) for problem in report["problems"]]
 
 
 def test_a_round_reboots_each_machine_once_and_fails_no_request(cluster):
@@ -246,36 +219,3 @@ def test_machines_that_cannot_reboot_are_refused_before_anything_is_drained(clus
     assert states(tern(cluster, FIRST, "shutdown --dry-run"))["node-2"] == "earlierRelease"
     hosts.run(["node-1"], "systemctl enable tern")
     hosts.run(["node-2"], "umount -l /run/bin/tern; systemctl restart tern")
-
-
-@pytest.mark.parametrize("masters", [1, 2])
-def test_fewer_than_three_masters_are_rebooted_only_with_force(masters):
-    with PoweredCluster(masters=masters, nodes=1, init_flags="--pods-on-masters always") as small:
-        deploy_application(small)
-        assert {kind for _, kind in problems(tern(small, FIRST, "reboot --all"))} == {"tooFewMasters"}
-
-        tern(small, FIRST, "reboot --all --force")
-
-        wait_until_finished(small)
-        assert (small.asked("reboot"), cordoned(small)) == (small.machines[::-1], [])
-
-
-def test_two_masters_and_an_arbiter_are_rebooted_and_switched_off():
-    flags = f"--pods-on-masters always {POOL}"
-    with PoweredCluster(masters=2, arbiter=True, init_flags=flags) as small:
-        deploy_balanced_application(small)
-
-        with serving(small):
-            tern(small, FIRST, "reboot --all")
-            wait_until_finished(small)
-
-        assert (sorted(small.asked("reboot")), cordoned(small)) == (sorted(small.machines), [])
-        before = pods(small)
-        assert set(states(tern(small, FIRST, "shutdown --yes")).values()) == {"stopped"}
-        small.wait_until_off(small.machines)
-        small.power_on("arbiter-1")
-        small.power_on(FIRST)
-        until(lambda: list(annotations(small, "tern.dev/shutdown")) == ["master-2"])
-        small.power_on("master-2")
-        wait_until_whole(small)
-        assert pods(small) == before
