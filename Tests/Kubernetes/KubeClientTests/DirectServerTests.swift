@@ -32,11 +32,15 @@ import Testing
   }
 
   @Test func `the balancer stays unless a second master can witness the failure of the first`() {
+    #expect([choice(pinged: []), choice(pinged: [1])].map { $0.pick(start) } == [0, 0])
+  }
+
+  @Test func `the survivor of two masters is preferred to the balancer, which may be on the other`() {
     var two = choice(pinged: [1, 2])
 
     two.failingPings = [1]
 
-    #expect([choice(pinged: []), choice(pinged: [1]), two].map { $0.pick(start) } == [0, 0, 0])
+    #expect([two.pick(start), two.pick(start, except: [1]), two.pick(start, except: [2])] == [2, 2, 0])
   }
 
   @Test func `when all direct paths fail at once, the balancer is taken without a verdict`() {

@@ -74,8 +74,9 @@ struct ServerChoice: Sendable {
     // After a failure that the pings do not explain, the path through the balancer is the better bet.
     guard !pinged.contains(first), tried.isSubset(of: failingPings) else { return 0 }
     let count = responding.count { !failingPings.contains($0) }
-    // Pings fail a server only while another responds.
-    return count >= 2 ? count : 0
+    // Pings fail a server only while another responds, so a lone one is no better than the balancer. But if it is the
+    // survivor of two, the balancer may be on the master that has failed.
+    return count >= 2 || !failingPings.isEmpty ? count : 0
   }
 
   /// It grows until the server responds, so that a slow path connects after all. There is none while another
