@@ -28,6 +28,8 @@ struct DelayTracker {
   private static let successorSilence: UInt64 = 2_000_000_000
 
   private var comparison: DelayComparison?
+  /// The election priorities that are not 0.
+  var priorities: [MemberID: Int] = [:]
 
   init(isAdaptive: Bool, now: MonotonicTime) {
     comparison = isAdaptive ? DelayComparison(now: now.nanoseconds) : nil
@@ -39,7 +41,7 @@ struct DelayTracker {
     _ raft: inout Raft, _ seen: Observation, at now: MonotonicTime, isBusy: (MemberID, TimeAmount) -> Bool
   ) -> Plan? {
     guard comparison != nil else { return nil }
-    raft.step(.timerLate(by: seen.lateness), at: now)
+    if !isLastResort(seen.myself, in: raft) { raft.step(.timerLate(by: seen.lateness), at: now) }
     comparison?.record(seen.lateness, for: .timer)
     measureSync(&raft, at: now)
     if let stall = seen.applyStall { comparison?.record(UInt64(clamping: stall.nanoseconds), for: .apply) }
@@ -59,6 +61,15 @@ struct DelayTracker {
     let transfer = seen.isTransferring ? nil : plan.transfer
     if let transfer { raft.step(.transferLeadership(to: MemberID(transfer.target)), at: now) }
     return Plan(report: plan.report, transfer: transfer)
+  }
+
+  /// Whether all other voters, and at least two, are preferred to this one. Its machine is then likely a small one, such
+  /// as an arbiter's, whose stalls say nothing about the leader's. If they lengthened its timeout, it would hold up each
+  /// election, which needs its vote. It cannot depose a leader alone, so a short timeout does no harm.
+  private func isLastResort(_ myself: MemberID, in raft: borrowing Raft) -> Bool {
+    guard priorities.count >= 2 else { return false }
+    let (voters, own) = (raft.membership.voters, priorities[myself] ?? 0)
+    return voters.count >= 3 && voters.allSatisfy { $0 == myself || priorities[$0] ?? 0 > own }
   }
 
   /// Records the age of the oldest pending sync, also just before Raft learns of its end.

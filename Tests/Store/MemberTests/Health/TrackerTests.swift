@@ -38,6 +38,25 @@ import Testing
     #expect(plans.last?.report.sustained == (isAdaptive ? 60_000_000 : nil))
   }
 
+  @Test(
+    arguments: [([:], true), ([.b: 1], true), ([.a: 1, .b: 1], true), ([.b: 1, .c: 1], false)]
+      as [([MemberID: Int], Bool)])
+  func `a late timer lengthens the election timeout, unless both other members are preferred`(
+    priorities: [MemberID: Int], lengthens: Bool
+  ) {
+    var configuration = RaftConfiguration(id: .a, seed: 1)
+    (configuration.electionTimeout, configuration.maxElectionTimeout) = (100_000_000, 1_000_000_000)
+    let restored = RestoredState(initialMembership: Membership(voters: [.a, .b, .c]))
+    var raft = Raft(configuration: configuration, restoring: restored, at: time(0))
+    var tracker = DelayTracker(isAdaptive: true, now: time(0))
+    tracker.priorities = priorities
+    let seen = DelayTracker.Observation(myself: .a, lateness: 90_000_000, isTransferring: false)
+
+    _ = tracker.timerFired(&raft, seen, at: time(100)) { _, _ in false }
+
+    #expect(raft.summary.electionTimeout == (lengthens ? 450_000_000 : 100_000_000))
+  }
+
   @Test func `each leader that is learned counts as a change, as in etcd`() {
     var tracker = LeaderTracker(term: 0, revision: 1)
 
