@@ -82,6 +82,12 @@ def use_upstream(machines: Any) -> None:
     )
 
 
+def lead_store(machines: Any, master: str) -> None:
+    endpoints = ",".join(f"https://{machines.hosts.addresses[name]}:2379" for name in machines.masters)
+    store = f"{STORE} --endpoints {endpoints}"
+    machines.hosts.run([master], f"{store} move-leader $({store} member list | grep {master} | cut -d, -f1)")
+
+
 def choose_victim(machines: Any, number: int) -> str:
     """Every other round takes the active controller manager's machine, and makes it lead the store."""
     names: list[str] = machines.masters + machines.nodes
@@ -89,8 +95,7 @@ def choose_victim(machines: Any, number: int) -> str:
         return names[number // 2 % len(names)]
     lease = machines.get("lease --namespace=kube-system kube-controller-manager")
     victim: str = lease["spec"]["holderIdentity"].partition("_")[0]
-    store = f"{STORE} --endpoints " + ",".join(f"https://{address}:2379" for address in THREE.values())
-    machines.hosts.run([victim], f"{store} move-leader $({store} member list | grep {victim} | cut -d, -f1)")
+    lead_store(machines, victim)
     return victim
 
 
