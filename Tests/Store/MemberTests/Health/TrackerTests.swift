@@ -54,6 +54,7 @@ import Testing
 
     _ = tracker.timerFired(&raft, seen, at: time(100)) { _, _ in false }
 
+    _ = raft.takeOutputs()
     #expect(raft.summary.electionTimeout == (lengthens ? 450_000_000 : 100_000_000))
   }
 
