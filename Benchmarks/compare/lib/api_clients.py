@@ -54,8 +54,9 @@ class Client(steady_clients.Client):
         self.connection.close()
 
     def reconnect(self) -> None:
-        with contextlib.suppress(OSError, AttributeError):
-            self.connection.sock.shutdown(socket.SHUT_RDWR)
+        # An SSLSocket's own shutdown also ends TLS, and the thread that reads would get the bytes undecrypted.
+        with contextlib.suppress(OSError, TypeError):
+            socket.socket.shutdown(self.connection.sock, socket.SHUT_RDWR)
 
     def gap(self, fault: float) -> float | None:
         """The time until it saw a write that was sent after the fault, if it has."""
