@@ -54,7 +54,7 @@ class Client(steady_clients.Client):
         self.connection.close()
 
     def reconnect(self) -> None:
-        # An SSLSocket's own shutdown also ends TLS, and the thread that reads would get the bytes undecrypted.
+        # An SSLSocket's own shutdown also ends TLS, so the thread that reads would get encrypted bytes.
         with contextlib.suppress(OSError, TypeError):
             socket.socket.shutdown(self.connection.sock, socket.SHUT_RDWR)
 
