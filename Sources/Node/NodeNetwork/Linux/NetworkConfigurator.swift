@@ -19,14 +19,16 @@ package actor NetworkConfigurator {
   /// Looking at iptables starts a process, and correcting firewalld reloads it.
   private static let firewallInterval = Duration.seconds(5)
   private static let firewallRetryInterval = Duration.seconds(60)
+  private static let handoverRetryInterval = Duration.seconds(60)
 
   private let cniDirectory: String
   /// Nil until the node has a pod range.
   private var forwarding: ForwardingRules?
   private var forwardedFamilies: [IPAddress.Family] = []
   private var loadedRuleset: Ruleset?
-  /// Nil at first, because a former process may have left some.
-  private var loadedHandovers: HandoverRules?
+  private var attemptedHandovers = HandoverRules()
+  /// When the same rules are attempted again. At first that is at once, because a former process may have left some.
+  private var handoversDue = ContinuousClock.now
   private var announcer = Announcer()
   private var plugins: PluginLinks?
   private let encryption: EncryptionConfigurator
@@ -256,11 +258,14 @@ package actor NetworkConfigurator {
     loadedRuleset = ruleset
   }
 
+  /// It must come before the announcement of an address, so an nft that hangs delays the pass. Hence the next passes do
+  /// not repeat a failure.
   private func load(_ handovers: HandoverRules) async throws {
-    guard handovers != loadedHandovers, Self.nft.path != nil else { return }
-    loadedHandovers = nil
+    guard handovers != attemptedHandovers || handoversDue <= .now else { return }
+    attemptedHandovers = handovers
+    handoversDue = .now + Self.handoverRetryInterval
+    guard !handovers.addresses.isEmpty || HandoverRules.isInKernel, Self.nft.path != nil else { return }
     try await Self.nft.run(["-f", "-"], input: Array(handovers.script.utf8), timeout: .seconds(5))
-    loadedHandovers = handovers
   }
 
   private static func forwardingSysctl(_ family: IPAddress.Family) -> NetworkSysctl {
