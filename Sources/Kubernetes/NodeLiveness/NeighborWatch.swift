@@ -1,5 +1,6 @@
 package import ControllerRuntime
 internal import FailureDetection
+internal import HostNetworking
 package import KubeObject
 internal import KubeTypes
 internal import PlantedBugs
@@ -66,6 +67,12 @@ package struct NeighborWatch: Component {
 
   /// The addresses that may be pinged.
   package var targets: [IPAddress] { (neighbors + absent).flatMap(\.addresses) }
+
+  /// Whether that Node, which need not be a neighbor, is labeled as silent or is unreachable.
+  package func isSilent(_ name: String) -> Bool {
+    guard let node = neighborhood.nodes[name] else { return false }
+    return node.silence != nil || node.isUnreachable
+  }
 
   /// By the name of each other node, an address of its kernel in each IP family, which is reached like its pods. A verdict
   /// affects both families, so a response in either counts. At rest only the first is pinged.

@@ -105,10 +105,15 @@ import WireGuard
     #expect(late.last?.handovers == HandoverRules())
   }
 
-  @Test(arguments: [0, 4]) mutating func `nothing goes on to a former holder that is silent`(after: Int) {
+  @Test(arguments: [0, 4], [false, true])
+  mutating func `nothing goes on to a former holder that is silent`(after: Int, isUnreachable: Bool) {
     let former = Self.node("b", "10.244.2.0/24", at: "192.0.2.12")
     var silent = former.json
-    silent.set("metadata", "labels", "tern.dev/silent", to: "avoided")
+    if isUnreachable {
+      silent.set("status", "conditions", to: [["type": "Ready", "status": "Unknown"]])
+    } else {
+      silent.set("metadata", "labels", "tern.dev/silent", to: "avoided")
+    }
     takeAddress(from: former)
     if after > 0 { _ = run(for: after) }
 

@@ -2,6 +2,7 @@ internal import ControllerRuntime
 internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
+internal import NodeLiveness
 
 /// The LoadBalancer addresses that this node has just taken over from a node that still works, as during its drain.
 ///
@@ -15,20 +16,14 @@ struct AddressHandovers: Sendable {
   static let duration = Duration.seconds(10)
 
   private var holders: [ObjectKey: String] = [:]
-  /// Passing packets to these would only delay the reset.
-  private var silentNodes: [String: Bool] = [:]
   private var handovers: [ObjectKey: (former: String, end: Duration)] = [:]
 
   /// When the next one ends.
   var deadline: Duration? { handovers.values.map(\.end).min() }
 
-  /// Returns whether that may end a handover.
-  mutating func apply(nodes update: WatchUpdate) -> Bool {
-    let hasChanged = NodeNetworkAgent.apply(update, to: &silentNodes) {
-      let node = Node($0)
-      return (node.name, node.silence != nil || node.isUnreachable ? true : nil)
-    }
-    return hasChanged && !handovers.isEmpty
+  /// That ends a handover, because passing packets on would only delay the reset.
+  func hasSilentFormerHolder(among neighbors: NeighborWatch) -> Bool {
+    handovers.values.contains { neighbors.isSilent($0.former) }
   }
 
   mutating func apply(services update: WatchUpdate, on nodeName: String, at uptime: Duration) {
@@ -41,8 +36,8 @@ struct AddressHandovers: Sendable {
   }
 
   /// Forgets those that have ended.
-  mutating func rules(in view: ClusterView, at uptime: Duration) -> HandoverRules {
-    handovers = handovers.filter { $0.value.end > uptime && silentNodes[$0.value.former] == nil }
+  mutating func rules(in view: ClusterView, among neighbors: NeighborWatch, at uptime: Duration) -> HandoverRules {
+    handovers = handovers.filter { $0.value.end > uptime && !neighbors.isSilent($0.value.former) }
     var rules = HandoverRules()
     for (service, handover) in handovers {
       for address in (view.services[service] ?? []).map(\.address) {

@@ -151,9 +151,10 @@ package struct NodeNetworkAgent: HostedComponent {
       own = view.nodes[nodeName] ?? own
       if id == Self.services { handovers.apply(services: update, on: nodeName, at: time.uptime) }
       guard id == Self.nodes else { return [] }
-      if handovers.apply(nodes: update) { schedule(at: time.uptime) }
       witness.apply(update)
-      return Requester.neighbors.tag(neighbors.handle(input, at: time))
+      let outputs = neighbors.handle(input, at: time)
+      if handovers.hasSilentFormerHolder(among: neighbors) { schedule(at: time.uptime) }
+      return Requester.neighbors.tag(outputs)
     case .response(let id, let response):
       return receive(response, to: id, at: time)
     case .timer:
@@ -253,7 +254,7 @@ package struct NodeNetworkAgent: HostedComponent {
     let isResync = resyncAt <= uptime
     if isResync { resyncAt = uptime + Self.resyncPeriod }
     var pass = Pass(yielded: conflicts.yielded, nodeName: nodeName)
-    pass.handovers = handovers.rules(in: view, at: uptime)
+    pass.handovers = handovers.rules(in: view, among: neighbors, at: uptime)
     if unsynced.isEmpty { outputs += plan(&pass, isResync: isResync) }
     if pass.network?.heldAddresses.isEmpty != true { resyncAt = min(resyncAt, uptime + Self.renewalPeriod) }
     dueAt = handovers.deadline
