@@ -158,6 +158,24 @@ import WireGuard
     #expect(requests.map { $0.body?.annotations["tern.dev/wireguard-problem"]?.string } == ["no wg"])
   }
 
+  @Test mutating func `the ServiceCIDRs are watched only while encryption is not off`() {
+    sync(Self.own)
+    var changes: [String] = []
+
+    for state in [PodEncryption.off, .preparing, .on, .on, .off] {
+      time.uptime += .seconds(60)
+      _ = agent.handle(.timer, at: time)
+      var outcome = NodeNetworkAgent.Outcome(isPodNetworkReady: true)
+      outcome.encryption = EncryptionReport(state)
+      for output in agent.finished(outcome, at: time) {
+        if case .subscribe = output { changes.append("start at \(state.rawValue)") }
+        if case .unsubscribe = output { changes.append("stop at \(state.rawValue)") }
+      }
+    }
+
+    #expect(changes == ["start at preparing", "stop at off"])
+  }
+
   @Test mutating func `an update that changes nothing of the network causes no pass`() {
     sync(Self.own)
     _ = run(for: 1)

@@ -49,7 +49,7 @@ package struct NodeNetworkAgent: HostedComponent {
   private static let services = SubscriptionID(1)
   private static let pods = SubscriptionID(2)
   private static let clusterInfo = SubscriptionID(3)
-  /// No pass waits for it. Until it is synced, the node keeps the ranges that it has saved.
+  /// Only while encryption is not off. No pass waits for it: until it is synced, the node keeps the ranges that it has saved.
   private static let serviceRanges = SubscriptionID(4)
   private static let resyncPeriod = Duration.seconds(60)
   /// The resync period of a node that may hold addresses. Each resync renews and announces them.
@@ -134,7 +134,6 @@ package struct NodeNetworkAgent: HostedComponent {
           Self.clusterInfo,
           Subscription(
             ConfigMap.resource, namespace: "kube-public", fieldSelector: "metadata.name=cluster-info")),
-        .subscribe(Self.serviceRanges, Subscription(ServiceCIDR.resource)),
       ]
     case .watch(_, .synchronized):
       // The neighbors have heard the other machine, so an address that stays is announced again.
@@ -237,11 +236,14 @@ package struct NodeNetworkAgent: HostedComponent {
       schedule(at: uptime + .seconds(report.state == .preparing ? 1 : PeerChanges.turnSeconds))
     }
     guard pass.network != nil else { return [] }
-    let wasOn = exchange(&encryption, with: report)?.state == .on
-    guard wasOn != (report.state == .on) else { return [] }
-    return [
-      .log(.info, wasOn ? "pod traffic is no longer encrypted" : "pod traffic leaves only through WireGuard")
-    ]
+    let before: PodEncryption = exchange(&encryption, with: report)?.state ?? .off
+    guard before != report.state else { return [] }
+    var outputs: [ComponentOutput] = []
+    if before == .off { outputs.append(.subscribe(Self.serviceRanges, Subscription(ServiceCIDR.resource))) }
+    if report.state == .off { outputs.append(.unsubscribe(Self.serviceRanges)) }
+    if before == .on { outputs.append(.log(.info, "pod traffic is no longer encrypted")) }
+    if report.state == .on { outputs.append(.log(.info, "pod traffic leaves only through WireGuard")) }
+    return outputs
   }
 
   private mutating func schedule(at uptime: Duration) { dueAt = min(dueAt ?? uptime, uptime) }
