@@ -4,6 +4,7 @@ Only that node is a guest. Its peer is a master in namespaces, whose switch sees
 """
 
 import http.client
+import re
 import shutil
 from pathlib import Path
 
@@ -31,6 +32,23 @@ spec:
       trap exit TERM
       httpd -p 8080 -h /www
       while :; do timeout 10 wget -qO- 'http://%s:8080/?%s'; sleep 1; done
+"""
+# A program of the machine that sends to the master's pod as soon as the network is up, and before Tern starts.
+EARLY_SENDER = """
+cat >/etc/systemd/system/early-sender.service <<END
+[Unit]
+Wants=network-online.target
+After=network-online.target
+Before=tern.service
+[Service]
+Type=oneshot
+StandardOutput=append:/run/early-sender
+ExecStart=ip route show default
+ExecStart=-bash -c 'echo %s >/dev/udp/%s/9'
+[Install]
+WantedBy=multi-user.target
+END
+systemctl enable early-sender
 """
 
 
@@ -73,13 +91,15 @@ def change_key(cluster, guest):
 
 
 def boot_without_api(cluster, guest, peer):
+    guest.run(EARLY_SENDER % (MARKER.decode(), peer.addresses[0]))
     cluster.hosts.run(["master-1"], "systemctl stop tern")
 
     guest.reboot()
 
-    # sshd may be up before Tern, and until then the machine's own programs have only the default route.
-    wait_for(lambda: "blackhole" in guest.run("ip route"), "the guards are back")
     await_peer(guest, peer)
+    # It had a default route. The blackhole refuses with the first error, and the table with the second.
+    attempt = guest.run("cat /run/early-sender")
+    assert "default via" in attempt and re.search("Invalid argument|Operation not permitted", attempt)
     assert '"mtu": 1440' in guest.run("cat /etc/cni/net.d/10-tern.conflist")
     cluster.hosts.run(["master-1"], "systemctl start tern")
 
@@ -111,5 +131,6 @@ def test_pod_traffic_goes_through_the_kernels_wireguard(deb, tmp_path):
 
         guest.run("tern reset --yes")
 
-        remains = guest.run("ip link; ip route; ip rule; nft list tables")
-        assert not [word for word in ("tern-wg", "blackhole", "tern-encryption") if word in remains]
+        remains = guest.run("ip link; ip route; ip rule; nft list tables; systemctl list-units 'tern*'")
+        words = "tern-wg", "blackhole", "tern-encryption", "tern-guards"
+        assert not [word for word in words if word in remains]

@@ -53,6 +53,9 @@ struct NodeNetworkCommand: AsyncParsableCommand {
   @Flag(help: "Remove the routes, tunnels, key, addresses, nftables tables and CNI configuration, and exit.")
   var cleanup = false
 
+  @Flag(help: "If the node encrypts pod traffic, restore the rules that drop it in clear, and exit.")
+  var restoreGuards = false
+
   @OptionGroup(title: "Connection") var connection: ConnectionOptions
   @OptionGroup(title: "Health, metrics and log") var serving: ServingOptions
 
@@ -61,10 +64,15 @@ struct NodeNetworkCommand: AsyncParsableCommand {
       cniDirectory: cniConfDir, pluginDirectory: cniBinDir, wireGuardDirectory: wireguardDir)
   }
 
+  func validate() throws {
+    if cleanup, restoreGuards { throw ValidationError("give either --cleanup or --restore-guards") }
+  }
+
   func run() async throws {
     let configurator = configurator
     let enforcer = PolicyEnforcer(stateDirectory: cniCacheDir)
     do {
+      if restoreGuards { return try await configurator.restoreGuards() }
       if cleanup || networkMode == .external { try await enforcer.removeAll() }
       if cleanup { return try await configurator.removeAll() }
     } catch {

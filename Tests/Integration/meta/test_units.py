@@ -8,7 +8,8 @@ GUARANTEED_POD = -997
 
 
 def test_no_server_is_killed_for_memory_before_a_guaranteed_pod():
-    units = [path for path in (ROOT / "packaging/systemd").glob("*.service") if path.stem != "tern-shutdown"]
+    files = (ROOT / "packaging/systemd").glob("*.service")
+    units = [path for path in files if "Type=oneshot" not in path.read_text()]
 
     found = {path.name: re.findall(r"^OOMScoreAdjust=(.*)$", path.read_text(), re.M) for path in units}
 

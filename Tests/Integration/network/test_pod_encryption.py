@@ -38,6 +38,7 @@ TURN_ON = "tern settings --pod-encryption on"
 PROOF = "tern.dev/wireguard-proof"
 # For a script: the IDs of the host's processes that have this name.
 PROCESSES = "$(grep -lx {} /proc/[0-9]*/comm 2>/dev/null | cut -d/ -f3)"
+FORWARDING = "for file in ipv4/ip_forward ipv6/conf/all/forwarding; do echo {} >/proc/sys/net/$file; done\n"
 
 
 def kernel_has_wireguard():
@@ -280,19 +281,22 @@ def test_a_flushed_table_returns(encrypted):
     wait_for(lambda: "drop" in encrypted.hosts.run(["node-1"], "nft list table inet tern-encryption"))
 
 
-def start_as_after_a_boot(cluster, host):
-    """The pods stay. The function returns once the kubelet runs."""
-    forwarding = (
-        "for file in ipv4/ip_forward ipv6/conf/all/forwarding; do echo {} >/proc/sys/net/$file; done\n"
-    )
-    script = "systemctl stop tern; rm -f /run/tern/kubelet.pid\n" + forwarding.format(0)
+def stop_as_for_a_boot(cluster, host):
+    """The pods stay."""
+    script = "systemctl stop tern; rm -f /run/tern/kubelet.pid\n" + FORWARDING.format(0)
     script += "nft flush ruleset; ip link delete tern-wg || true\n"
     script += "ip -4 rule flush priority 1116; ip -6 rule flush priority 1116\n"
-    script += "ip -4 route flush protocol 116; ip -6 route flush protocol 116; systemctl start tern"
+    script += "ip -4 route flush protocol 116; ip -6 route flush protocol 116"
     cluster.hosts.run([host], script)
+
+
+def start_as_after_a_boot(cluster, host):
+    """Returns once the kubelet runs."""
+    stop_as_for_a_boot(cluster, host)
+    cluster.hosts.run([host], "systemctl start tern")
     wait_for(lambda: cluster.hosts.path(host, "/run/tern/kubelet.pid").exists())
     # The first pod that the kubelet starts would do this.
-    cluster.hosts.run([host], forwarding.format(1))
+    cluster.hosts.run([host], FORWARDING.format(1))
 
 
 def test_the_guards_are_there_before_the_kubelet_although_the_node_network_does_not_start(encrypted):
@@ -305,6 +309,22 @@ def test_the_guards_are_there_before_the_kubelet_although_the_node_network_does_
     assert "drop" in encrypted.hosts.run(["node-1"], "nft list table inet tern-encryption")
     assert "10.96.0.0/12 iif cni0" in encrypted.hosts.run(["node-1"], "ip rule")
     encrypted.hosts.run(["node-1"], "sed -i '$d' /etc/tern/machine.yaml; systemctl restart tern")
+
+
+def test_a_machine_sends_nothing_in_clear_between_its_boot_and_the_start_of_tern(encrypted):
+    stop_as_for_a_boot(encrypted, "node-1")
+
+    # What tern-guards.service runs.
+    encrypted.hosts.run(["node-1"], "tern node-network --restore-guards")
+
+    assert "blackhole" in encrypted.hosts.run(["node-1"], "ip route")
+    # systemd-networkd removes the routes of others.
+    encrypted.hosts.run(["node-1"], "ip -4 route flush protocol 116")
+    address = encrypted.pods["node-2"].addresses[0]
+    send = f"bash -c 'echo {MARKER.decode()} >/dev/udp/{address}/9' 2>&1 || true"
+    assert "Operation not permitted" in encrypted.hosts.run(["node-1"], send)
+
+    encrypted.hosts.run(["node-1"], FORWARDING.format(1) + "systemctl start tern")
 
 
 def test_a_node_that_boots_without_an_api_server_has_its_tunnel(encrypted):

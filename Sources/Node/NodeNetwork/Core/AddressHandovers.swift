@@ -36,7 +36,9 @@ struct AddressHandovers: Sendable {
   }
 
   /// Forgets those that have ended.
-  mutating func rules(in view: ClusterView, among neighbors: NeighborWatch, at uptime: Duration) -> HandoverRules {
+  mutating func rules(in view: ClusterView, among neighbors: NeighborWatch, at uptime: Duration)
+    -> HandoverRules
+  {
     handovers = handovers.filter { $0.value.end > uptime && !neighbors.isSilent($0.value.former) }
     var rules = HandoverRules()
     for (service, handover) in handovers {

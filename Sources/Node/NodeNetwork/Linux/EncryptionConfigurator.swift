@@ -56,13 +56,7 @@ actor EncryptionConfigurator {
     -> Outcome
   {
     var failures: [any Error] = []
-    if tunnel.isEnforced {
-      do { try await close(tunnel, on: link) } catch { failures.append(error) }
-      do { try await loadGuard(of: tunnel) } catch { failures.append(error) }
-      do { try await guardServices(tunnel.serviceRanges, beside: tunnel.guardedRanges) } catch {
-        failures.append(error)
-      }
-    }
+    if tunnel.isEnforced { failures = await setUpGuards(of: tunnel, on: link) }
     var (key, unreached, learned): (NodeKey?, [String], EncryptedTunnel) = (nil, [], tunnel)
     do {
       let own = try self.key(nodeName: nodeName)
@@ -80,6 +74,17 @@ actor EncryptionConfigurator {
     let report = EncryptionReport(
       tunnel.state, key: key, problem: failures.first.map { "\($0)" }, unreached: unreached + keyless)
     return Outcome(report: report, isPending: !failures.isEmpty || !unreached.isEmpty)
+  }
+
+  /// Returns the failures. One does not hold up the other guards.
+  func setUpGuards(of tunnel: EncryptedTunnel, on link: EncryptedLink) async -> [any Error] {
+    var failures: [any Error] = []
+    do { try await close(tunnel, on: link) } catch { failures.append(error) }
+    do { try await loadGuard(of: tunnel) } catch { failures.append(error) }
+    do { try await guardServices(tunnel.serviceRanges, beside: tunnel.guardedRanges) } catch {
+      failures.append(error)
+    }
+    return failures
   }
 
   /// Routes the pods' addresses into a blackhole, unless a better route leads to them.

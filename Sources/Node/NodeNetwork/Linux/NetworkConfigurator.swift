@@ -54,6 +54,19 @@ package actor NetworkConfigurator {
     }
   }
 
+  /// After a boot, this must come before the network, or the machine's own programs send to pods in clear. It needs only
+  /// the saved tunnel, and does nothing on a node that does not encrypt.
+  package func restoreGuards() async throws {
+    if await encryption.isCorrupt {
+      throw CommandFailure(
+        "the pods' addresses are not guarded, because tunnel.json in --wireguard-dir is corrupt. "
+          + "Start Tern, which writes it again.")
+    }
+    guard let tunnel = await encryption.saved, tunnel.isEnforced else { return }
+    let failures = await encryption.setUpGuards(of: tunnel, on: EncryptedLink())
+    if let failure = failures.first { throw failure }
+  }
+
   /// After a boot, this must come before the kubelet: it closes the ways in clear on a node that encrypts, and gives
   /// the first pods the tunnel's MTU. Throws if packets of pods could leave in clear.
   package func prepareForPods(clusterRanges: [CIDR]) async throws {
