@@ -33,7 +33,7 @@ spec:
       httpd -p 8080 -h /www
       while :; do timeout 10 wget -qO- 'http://%s:8080/?%s'; sleep 1; done
 """
-# A program of the machine that sends to the master's pod as soon as the network is up, and before Tern starts.
+# A program of the machine that sends to the master's pod as soon as the network is up, before Tern starts.
 EARLY_SENDER = """
 cat >/etc/systemd/system/early-sender.service <<END
 [Unit]

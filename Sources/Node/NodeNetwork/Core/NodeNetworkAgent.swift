@@ -49,7 +49,7 @@ package struct NodeNetworkAgent: HostedComponent {
   private static let services = SubscriptionID(1)
   private static let pods = SubscriptionID(2)
   private static let clusterInfo = SubscriptionID(3)
-  /// Only while encryption is not off. No pass waits for it: until it is synced, the node keeps the ranges that it has saved.
+  /// Only while encryption is not off. No pass waits for it: until it is synced, the saved ranges count.
   private static let serviceRanges = SubscriptionID(4)
   private static let resyncPeriod = Duration.seconds(60)
   /// The resync period of a node that may hold addresses. Each resync renews and announces them.

@@ -27,7 +27,7 @@ package actor NetworkConfigurator {
   private var forwardedFamilies: [IPAddress.Family] = []
   private var loadedRuleset: Ruleset?
   private var attemptedHandovers = HandoverRules()
-  /// When the same rules are attempted again. At first that is at once, because a former process may have left some.
+  /// When the same rules are attempted again. The first pass does, because a former process may have left some.
   private var handoversDue = ContinuousClock.now
   private var announcer = Announcer()
   private var plugins: PluginLinks?
@@ -54,8 +54,8 @@ package actor NetworkConfigurator {
     }
   }
 
-  /// After a boot, this must come before the network, or the machine's own programs send to pods in clear. It needs only
-  /// the saved tunnel, and does nothing on a node that does not encrypt.
+  /// After a boot, this must come before the network, or the machine's own programs send to pods in clear.
+  /// It needs only the saved tunnel, and does nothing on a node that does not encrypt.
   package func restoreGuards() async throws {
     if await encryption.isCorrupt {
       throw CommandFailure(
@@ -271,8 +271,8 @@ package actor NetworkConfigurator {
     loadedRuleset = ruleset
   }
 
-  /// It must come before the announcement of an address, so an nft that hangs delays the pass. Hence the next passes do
-  /// not repeat a failure.
+  /// It must come before the announcement of an address, so an nft that hangs delays the pass. Hence the
+  /// next passes do not repeat a failure.
   private func load(_ handovers: HandoverRules) async throws {
     guard handovers != attemptedHandovers || handoversDue <= .now else { return }
     attemptedHandovers = handovers
