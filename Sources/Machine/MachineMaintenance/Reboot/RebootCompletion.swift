@@ -12,6 +12,7 @@ package enum RebootCompletion {
   private static let backoff = Backoff(initial: .milliseconds(500), maximum: .seconds(5))
   /// Fewer failures are part of each boot.
   private static let failuresToWarn = 30
+  private static let restoringTime = Duration.seconds(60)
 
   /// Returns as soon as the store shows that nothing is left to do, or when the task is cancelled.
   package static func run(on machine: Machine) async {
@@ -45,12 +46,13 @@ package enum RebootCompletion {
     if let problem = try await calls.observe().healthProblem(of: name) {
       throw CommandFailure("this machine stays drained: \(problem)")
     }
-    let holder = MaintenanceLock.briefHolderPrefix + "`tern reboot` on \(name)"
-    try await MaintenanceLock.holding(as: holder, in: calls.store) { _ in
+    let holder = "the end of `tern reboot` on \(name)"
+    // The rest is for the store's requests, and for the last attempt before the deadline.
+    try await MaintenanceLock.holding(as: holder, endsWithin: restoringTime * 3 / 2, in: calls.store) { _ in
       guard var round = try await unfinished(on: machine, calls.rounds), let entry = round[name] else {
         return
       }
-      try await calls.restore(entry, by: DrainDeadline(after: .seconds(60), remedy: "See `tern doctor`."))
+      try await calls.restore(entry, by: DrainDeadline(after: restoringTime, remedy: "See `tern doctor`."))
       let previous = round
       round.update(name) { $0.state = .done }
       try await calls.rounds.write(round, replacing: previous)

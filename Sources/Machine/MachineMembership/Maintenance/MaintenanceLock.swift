@@ -10,18 +10,17 @@ package final class MaintenanceLock {
   /// Earlier releases take this key too.
   private static let key = Data("/tern/cluster/upgrade".utf8)
   private static let timeToLive: Int64 = 10
-  /// Begins the name of a holder that ends by itself within about a minute, so that others wait for it.
-  package static let briefHolderPrefix = "the end of "
 
   private let client: EtcdClient
   private let holder: Data
   private var lease: (id: Int64, renewal: Task<Void, Never>)?
 
-  /// Runs `body` with the lock. `holder` says which command runs where.
+  /// Runs `body` with the lock. `holder` says which command runs where. Others wait for one that states its `limit`.
   package static func holding<Value>(
-    as holder: String, in client: EtcdClient, _ body: (MaintenanceLock) async throws -> Value
+    as holder: String, endsWithin limit: Duration? = nil, in client: EtcdClient,
+    _ body: (MaintenanceLock) async throws -> Value
   ) async throws -> Value {
-    let lock = MaintenanceLock(client, holder: "\(holder) (process \(getpid()))")
+    let lock = MaintenanceLock(client, holder: LockHolder(holder, process: getpid(), endsWithin: limit))
     let result: Result<Value, any Error>
     do {
       try await lock.confirm()
@@ -33,8 +32,8 @@ package final class MaintenanceLock {
     return try result.get()
   }
 
-  private init(_ client: EtcdClient, holder: String) {
-    (self.client, self.holder) = (client, Data(holder.utf8))
+  private init(_ client: EtcdClient, holder: LockHolder) {
+    (self.client, self.holder) = (client, Data(holder.text.utf8))
   }
 
   /// Call it before each restart. It takes the lock again if that has expired, as it may while the only master
@@ -43,12 +42,12 @@ package final class MaintenanceLock {
     let start = ContinuousClock.now
     var shown: Set<String> = []
     while let other = try await acquire() {
-      let isBrief = other.hasPrefix(Self.briefHolderPrefix)
-      guard ContinuousClock.now - start < .seconds(Self.timeToLive + (isBrief ? 90 : 3)) else {
-        throw CommandFailure("\(other) is running. Wait until it has ended, or stop it.", status: .busy)
+      guard ContinuousClock.now - start < .seconds(Self.timeToLive + 3) + (other.limit ?? .zero) else {
+        throw CommandFailure("\(other.text) is running. Wait until it has ended, or stop it.", status: .busy)
       }
-      if shown.insert(other).inserted {
-        StandardError.print("waiting for \(other)" + (isBrief ? "" : ", in case it was killed"))
+      if shown.insert(other.text).inserted {
+        StandardError.print(
+          "waiting for \(other.text)" + (other.limit == nil ? ", in case it was killed" : ""))
       }
       try await Task.sleep(for: .milliseconds(500))
     }
@@ -56,12 +55,12 @@ package final class MaintenanceLock {
 
   /// Returns nil if it has taken the lock, and otherwise the holder. Each call moves the key to a new lease,
   /// because the renewal of the previous lease may have failed for good.
-  private func acquire() async throws -> String? {
+  private func acquire() async throws -> LockHolder? {
     let stored = try await client.get(Self.key)
-    if let stored, stored.value != holder { return String(decoding: stored.value.prefix(200), as: UTF8.self) }
+    if let stored, stored.value != holder { return LockHolder(stored: stored.value) }
     let id = try await client.leaseGrant(timeToLive: Self.timeToLive).id
     guard try await client.put(Self.key, holder, lease: id, ifUnchangedSince: stored?.modRevision ?? 0) else {
-      return "another command"
+      return LockHolder(stored: "another command".utf8)
     }
     lease?.renewal.cancel()
     lease = (
