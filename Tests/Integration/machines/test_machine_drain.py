@@ -125,6 +125,7 @@ def test_a_node_drains_itself_and_no_other(cluster):
     cluster.kubectl(f"run bare --image=localhost/tern-demo --overrides='{spec}'")
     assert "on a master" in cluster.refusal(NODE, f"tern drain {FIRST}")
     assert "has no node absent" in cluster.refusal(FIRST, "tern drain absent")
+    assert "has no node absent" in cluster.refusal(FIRST, "tern undrain absent")
     assert "default/bare has no controller" in cluster.refusal(NODE, "tern drain")
 
     assert "default/bare" in tern(cluster, NODE, "drain --force")["evictedPods"]

@@ -11,6 +11,8 @@ struct DrainDeadline {
     self.remedy = remedy
   }
 
+  var remaining: Duration { max(end - .now, .zero) }
+
   /// Repeats `attempt` until it returns no obstacle, and shows each one once. An error is an obstacle too.
   ///
   /// Returns those that remain after `patience`, and throws those that remain at the deadline.

@@ -69,8 +69,6 @@ package struct MachineDrain {
     return try await connect(as: "`tern undrain \(name)`") { node, master in
       let deadline = DrainDeadline(
         after: timeout, remedy: "Start \(name) or run `tern doctor` there, and then run this command again.")
-      // A wrong name fails at once.
-      if master == nil { _ = try await node.read() }
       try await Undrain(node: node, master: master).run(to: MachineUse(), by: deadline)
       return DrainReport(name: name, drained: false)
     }

@@ -17,8 +17,11 @@ struct Undrain {
         try await master.settings { $0.endDrain(of: name) }
         return try await [master.probe().health.problem].compactMap(\.self)
       }
-      try await Task.sleep(for: MachineDrain.settlingTime)
     }
+    // Waiting helps against all failures but a Node that does not exist.
+    do { _ = try await node.read() } catch { if (error as? APIStatus)?.isNotFound == true { throw error } }
+    // Balancers have to find the servers, and proxies a node that has just returned.
+    try await Task.sleep(for: MachineDrain.settlingTime)
     try await deadline.run(use.isCordoned ? "Leaving \(name) cordoned, as it was" : "Uncordoning \(name)") {
       guard try await node.read().isReady else { return ["its node is not ready"] }
       try await node.mark(use.drain.flatMap(DrainState.init(rawValue:)), isCordoned: use.isCordoned)

@@ -79,11 +79,9 @@ struct RebootCalls {
   /// Brings a machine that works back to the use that it had before its drain.
   func restore(_ entry: RebootRound.Entry, by deadline: DrainDeadline) async throws {
     guard let use = entry.use else { return }
-    let master = try await Retry.run("the store", timeout: .seconds(60)) {
+    let master = try await Retry.run("the store", timeout: deadline.remaining) {
       try await MasterDrain(of: entry.name, on: machine, store: store)
     }
-    // Proxies have to find a node that has returned. The start of a master's servers takes that long anyway.
-    if master == nil || use.hasStoppedServers { try await Task.sleep(for: MachineDrain.settlingTime) }
     try await Undrain(node: NodeDrain(name: entry.name, client: client), master: master).run(
       to: use, by: deadline)
   }
