@@ -91,15 +91,15 @@ package struct Machine: Sendable {
 
   /// Each call reads `kubeconfig()` again, and so has the current certificate.
   package func withAPI<Value>(
-    on masters: [ClusterSettings.Master]? = nil, _ body: (KubeClient) async throws -> Value
+    on masters: [ClusterSettings.Master]? = nil, pingAfter: Duration? = nil,
+    _ body: (KubeClient) async throws -> Value
   ) async throws -> Value {
     var config = try kubeconfig()
     if let servers = masters?.apiServers, !servers.isEmpty { config.servers = servers }
     var options = KubeClient.Options()
     // The services of all nodes would add so many pings that the servers would slow those of the components.
     options.monitorsServers = isMaster
-    // A UPS may call `tern shutdown` just after a master has lost power, and that waits only 10 s for a node's report.
-    if !isMaster { options.pingAfter = .seconds(3) }
+    options.pingAfter = pingAfter ?? options.pingAfter
     return try await config.withClient(options: options, body)
   }
 }

@@ -31,14 +31,15 @@ import Testing
 
     #expect(report.reaction(running: "0.3.0", installed: "0.4.0", start: "first") == .restart)
     #expect(report.reaction(running: "0.3.0", installed: nil, start: "first") != .restart)
-    let patch = UpgradeAnnotations.patch([
-      .running: "0.4.0", .installed: "0.4.0", .start: "second", .reportResponse: "1",
-    ])
-    #expect(report.reaction(running: "0.4.0", installed: "0.4.0", start: "second") == .patch(patch))
+    let values = [
+      "tern.dev/running-version": "0.4.0", "tern.dev/installed-version": "0.4.0",
+      "tern.dev/start-id": "second", "tern.dev/report-response": "1",
+    ]
+    #expect(report.reaction(running: "0.4.0", installed: "0.4.0", start: "second") == .annotate(values))
   }
 
   @Test func `a node cannot put control characters on an administrator's terminal`() {
-    let node = UpgradeAnnotations.patch([.running: "\u{1B}[2J0.3.0\n"])
+    let node: JSONValue = ["metadata": ["annotations": ["tern.dev/running-version": "\u{1B}[2J0.3.0\n"]]]
 
     #expect(UpgradeAnnotations(node: node).running == "[2J0.3.0")
   }

@@ -21,9 +21,12 @@ package struct UpgradeAgent {
   package static func run(_ machine: Machine, version: String, restart: @escaping @Sendable () -> Void) async
   {
     var agent = UpgradeAgent(machine: machine, version: version)
+    // A UPS may call `tern shutdown` just after a master has lost power, and that waits only 10 s for a node's report.
+    // A master's client monitors the servers anyway.
+    let pingAfter: Duration? = machine.isMaster ? nil : .seconds(3)
     while !Task.isCancelled {
       do {
-        if try await machine.withAPI({ try await agent.watch($0) }) {
+        if try await machine.withAPI(pingAfter: pingAfter, { try await agent.watch($0) }) {
           return restart()
         }
       } catch {
@@ -66,8 +69,7 @@ package struct UpgradeAgent {
       case .restart:
         machine.logger.notice("restarting, as `tern upgrade` has asked")
         return true
-      case .patch(let patch):
-        _ = try await client.raw("PATCH", path, body: patch.encoded(), contentType: PatchType.merge.rawValue)
+      case .annotate(let values): try await client.annotate(node: name, values)
       case nil: break
       }
       failures = 0

@@ -48,18 +48,10 @@ package struct UpgradeAnnotations: Sendable, Equatable {
   /// The annotation that asks a machine for a current report, which repeats `id`.
   package static func requestingReport(_ id: String) -> [String: String?] { [Key.reportRequest.rawValue: id] }
 
-  /// Returns a merge patch of a Node. Nil removes an annotation.
-  static func patch(_ values: KeyValuePairs<Key, String?>) -> JSONValue {
-    var patch: JSONValue = [:]
-    for (key, value) in values {
-      patch.set("metadata", "annotations", key.rawValue, to: value.map(JSONValue.string) ?? .null)
-    }
-    return patch
-  }
-
   enum Reaction: Equatable {
     case restart
-    case patch(JSONValue)
+    /// Nil removes an annotation.
+    case annotate([String: String?])
   }
 
   /// Returns what a machine in this state does when it finds these annotations on its Node, if anything.
@@ -71,7 +63,9 @@ package struct UpgradeAnnotations: Sendable, Equatable {
     ) {
       return nil
     }
-    return .patch(
-      Self.patch([.running: running, .installed: installed, .start: start, .reportResponse: reportRequest]))
+    return .annotate([
+      Key.running.rawValue: running, Key.installed.rawValue: installed, Key.start.rawValue: start,
+      Key.reportResponse.rawValue: reportRequest,
+    ])
   }
 }
