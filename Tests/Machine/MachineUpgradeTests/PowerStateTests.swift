@@ -40,7 +40,7 @@ private func node(_ annotations: [String: String], readyIn boot: String? = nil) 
   }
 
   @Test mutating func `a second command's ticket does not void the first one's`() {
-    let request = PowerRequest(.powerOff(goesLast: true, seconds: 60), answering: state.report)
+    let request = PowerRequest(.powerOff(.last, seconds: 60), answering: state.report)
     state.respond(to: "r2", ticket: "t2", obstacle: nil, at: .seconds(101))
 
     let action = state.accept(PowerRequest(request.text), at: .seconds(102))
@@ -59,7 +59,7 @@ private func node(_ annotations: [String: String], readyIn boot: String? = nil) 
 
     #expect(report?.progress == .stopped && report?.ticket == "t" && report?.failure == "a[2Jb")
     #expect(PowerReport(state.report.text) == state.report && PowerReport("{}") == nil)
-    #expect(PowerRequest("poweroff b t first 90")?.action == .powerOff(goesLast: false, seconds: 90))
+    #expect(PowerRequest("poweroff b t first 90")?.action == .powerOff(.first, seconds: 90))
   }
 
   private mutating func removals(marked boot: String, readyIn ready: String?, at time: Int = 100) -> [String]
@@ -92,12 +92,12 @@ private func node(_ annotations: [String: String], readyIn boot: String? = nil) 
     func current() -> Node {
       node([PowerKey.report: state.report.text, PowerKey.request: "poweroff b1 t first 60"])
     }
-    #expect(current().isStopping(last: false) && !current().isStopping(last: true))
-    #expect(!current().with { $0.metadata.labels[NodeSilence.label] = "lost" }.isStopping(last: false))
+    #expect(current().isStopping(in: .first) && !current().isStopping(in: .last))
+    #expect(!current().with { $0.metadata.labels[NodeSilence.label] = "lost" }.isStopping(in: .first))
 
     state.report.progress = .stopped
-    #expect(!current().isStopping(last: false))
+    #expect(!current().isStopping(in: .first))
     (state.report.progress, state.report.failure) = (nil, "refused")
-    #expect(!current().isStopping(last: false))
+    #expect(!current().isStopping(in: .first))
   }
 }

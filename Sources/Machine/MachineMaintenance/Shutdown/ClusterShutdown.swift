@@ -120,7 +120,9 @@ package struct ClusterShutdown {
     repeat {
       let seconds = max(Int((end - .now).components.seconds), PowerRequest.powerOffSeconds.lowerBound)
       // A master waits only for the nodes whose requests it sees.
-      for last in [false, true] { _ = await Self.send(plan.requests(last: last, seconds: seconds), client) }
+      for turn in PowerRequest.Turn.allCases {
+        _ = await Self.send(plan.requests(in: turn, seconds: seconds), client)
+      }
       try await Task.sleep(for: Self.pause)
       try await look(client)
       for entry in plan.entries where shown.updateValue(entry.state, forKey: entry.name) != entry.state {

@@ -63,11 +63,11 @@ struct PowerAgent {
   mutating func resume(_ client: KubeClient) async throws -> Outcome {
     let lines = ((try? SmallFile.readText(acceptedFile)) ?? "").split(separator: "\n").map(String.init)
     guard lines.count == 2, let request = PowerRequest(lines[0]), request.boot == state?.report.boot,
-      case .powerOff(let goesLast, let seconds) = request.action, let accepted = UInt32(lines[1])
+      case .powerOff(let turn, let seconds) = request.action, let accepted = UInt32(lines[1])
     else { return .goOn }
     state?.report.progress = .stopping
     let remaining = seconds - (Int(Clocks.uptime.components.seconds) - Int(accepted))
-    return try await carryOut(.powerOff(goesLast: goesLast, seconds: min(max(remaining, 1), seconds)), client)
+    return try await carryOut(.powerOff(turn, seconds: min(max(remaining, 1), seconds)), client)
   }
 
   private func obstacle() async -> String? {
@@ -93,9 +93,9 @@ struct PowerAgent {
         machine.logger.notice("rebooting, as `tern reboot` has asked")
         try await Task.sleep(for: Self.lastPause)
         try await power.reboot()
-      case .powerOff(let goesLast, let seconds):
+      case .powerOff(let turn, let seconds):
         machine.logger.notice("switching this machine off, as `tern shutdown` has asked")
-        try await prepareForPowerOff(&power, goesLast: goesLast, within: .seconds(seconds), client)
+        try await prepareForPowerOff(&power, in: turn, within: .seconds(seconds), client)
         try await power.powerOff()
       }
     } catch {
@@ -115,25 +115,24 @@ struct PowerAgent {
   }
 
   private mutating func prepareForPowerOff(
-    _ power: inout MachinePower, goesLast: Bool, within limit: Duration, _ client: KubeClient
+    _ power: inout MachinePower, in turn: PowerRequest.Turn, within limit: Duration, _ client: KubeClient
   ) async throws {
     let start = ContinuousClock.now
     let (middle, end) = (start + limit / 2, start + limit)
     await power.withdrawPromise(within: limit)
     // The nodes' volumes may need controllers that run on the masters.
-    if goesLast { try await waitForOthers(ofTurns: [false], until: middle, client) }
-    try await power.stopPods(until: goesLast ? end : middle)
+    if turn == .last { try await waitForOthers(in: [.first], until: middle, client) }
+    try await power.stopPods(until: turn == .last ? end : middle)
     state?.report.progress = .stopped
     await publish(client)
-    guard goesLast else { return }
+    guard turn == .last else { return }
     // A node may have got its request only after the first wait.
-    try await waitForOthers(ofTurns: [false, true], until: end, client)
+    try await waitForOthers(in: [.first, .last], until: end, client)
     try await Task.sleep(for: Self.lastPause)
   }
 
-  /// A turn is true for the machines that go last.
   private func waitForOthers(
-    ofTurns turns: [Bool], until deadline: ContinuousClock.Instant, _ client: KubeClient
+    in turns: [PowerRequest.Turn], until deadline: ContinuousClock.Instant, _ client: KubeClient
   )
     async throws
   {

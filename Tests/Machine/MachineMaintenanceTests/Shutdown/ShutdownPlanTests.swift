@@ -21,12 +21,12 @@ import Testing
   @Test func `all Nodes are marked, and none is asked with an old ticket`() {
     #expect(plan.announcements(holdsPods: true).map { $0.annotations[PowerKey.shutdown] } == ["b1", "b1"])
     #expect(plan.announcements(holdsPods: false).allSatisfy { $0.annotations.count == 1 })
-    #expect(plan.awaitsResponses && plan.requests(last: false, seconds: 60) == [])
+    #expect(plan.awaitsResponses && plan.requests(in: .first, seconds: 60) == [])
   }
 
   @Test mutating func `nodes go first, and it ends when all have stopped`() {
     observe(nil)
-    let requests = [false, true].flatMap { plan.requests(last: $0, seconds: 60) }
+    let requests = PowerRequest.Turn.allCases.flatMap { plan.requests(in: $0, seconds: 60) }
     #expect(requests.map(\.name) == ["n1", "m1"])
     #expect(
       requests.map { $0.annotations[PowerKey.request] } == [
@@ -34,7 +34,7 @@ import Testing
       ])
 
     observe(.stopping)
-    #expect(!plan.isFinished && plan.requests(last: true, seconds: 60) == [])
+    #expect(!plan.isFinished && plan.requests(in: .last, seconds: 60) == [])
     observe(.stopped)
     #expect(plan.isFinished && states == [.stopped, .stopped])
   }
@@ -54,7 +54,7 @@ import Testing
 
     observe(nil)
 
-    #expect(plan.isFinished && states == [.failed, .failed] && plan.requests(last: false, seconds: 60) == [])
+    #expect(plan.isFinished && states == [.failed, .failed] && plan.requests(in: .first, seconds: 60) == [])
   }
 
   @Test mutating func `neither a lost machine nor an earlier release is waited for, and both are named`() {

@@ -84,12 +84,12 @@ struct ShutdownPlan {
   }
 
   /// For the nodes or the masters that are ready, and have no request with their present ticket.
-  func requests(last: Bool, seconds: Int) -> [Write] {
+  func requests(in turn: PowerRequest.Turn, seconds: Int) -> [Write] {
     nodes.compactMap { node in
-      guard isMaster(node) == last, state(of: node) == .ready, let report = node.powerReport,
+      guard isMaster(node) == (turn == .last), state(of: node) == .ready, let report = node.powerReport,
         node.powerRequest?.ticket != report.ticket
       else { return nil }
-      let request = PowerRequest(.powerOff(goesLast: last, seconds: seconds), answering: report)
+      let request = PowerRequest(.powerOff(turn, seconds: seconds), answering: report)
       return Write(
         name: node.name, annotations: [PowerKey.request: request.text, PowerKey.shutdown: report.boot])
     }

@@ -14,8 +14,8 @@ extension Node {
   }
 
   /// Whether it is to switch itself off in this turn, and still needs the API for that.
-  package func isStopping(last: Bool) -> Bool {
-    guard let request = powerRequest, case .powerOff(last, _) = request.action, let report = powerReport
+  package func isStopping(in turn: PowerRequest.Turn) -> Bool {
+    guard let request = powerRequest, case .powerOff(turn, _) = request.action, let report = powerReport
     else { return false }
     return request.boot == report.boot && report.progress != .stopped && report.failure == nil
       && !isOutOfContact

@@ -3,10 +3,13 @@
 /// It names the boot that is to end, so it is carried out once. It also names a ticket that the machine has just
 /// issued, so it is carried out now or never: not when a partition heals, and not when a backup is restored.
 package struct PowerRequest: Sendable, Equatable {
+  /// The nodes go first. The masters go last, and serve the API until all machines have stopped their pods.
+  package enum Turn: String, Sendable, CaseIterable { case first, last }
+
   package enum Action: Sendable, Equatable {
     case reboot
-    /// After at most `seconds`. Those that go last serve the API until all machines have stopped their pods.
-    case powerOff(goesLast: Bool, seconds: Int)
+    /// After at most `seconds`.
+    case powerOff(Turn, seconds: Int)
   }
 
   /// Well below `PowerKey.returnTime`.
@@ -24,10 +27,10 @@ package struct PowerRequest: Sendable, Equatable {
     let words = text.prefix(300).split(separator: " ").map(String.init)
     if words.count == 3, words[0] == "reboot" {
       action = .reboot
-    } else if words.count == 5, words[0] == "poweroff", ["first", "last"].contains(words[3]),
+    } else if words.count == 5, words[0] == "poweroff", let turn = Turn(rawValue: words[3]),
       let seconds = Int(words[4]), Self.powerOffSeconds.contains(seconds)
     {
-      action = .powerOff(goesLast: words[3] == "last", seconds: seconds)
+      action = .powerOff(turn, seconds: seconds)
     } else {
       return nil
     }
@@ -37,8 +40,7 @@ package struct PowerRequest: Sendable, Equatable {
   package var text: String {
     switch action {
     case .reboot: "reboot \(boot) \(ticket)"
-    case .powerOff(let goesLast, let seconds):
-      "poweroff \(boot) \(ticket) \(goesLast ? "last" : "first") \(seconds)"
+    case .powerOff(let turn, let seconds): "poweroff \(boot) \(ticket) \(turn.rawValue) \(seconds)"
     }
   }
 }
