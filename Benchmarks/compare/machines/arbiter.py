@@ -19,12 +19,14 @@ from kube import administrator
 from machine_cluster import ADMIN_KUBECONFIG, API_ADDRESS, MachineCluster
 from machine_clusters import POOL_FLAG, Cluster
 from namespace_hosts import network_of
-from node_loss import lead_store, wait_until_quiet
+from node_loss import active_master, lead_store, wait_until_quiet
 from polling import eventually
 from small_machines import usage_at_rest
 from web_service import MANIFEST
 
 ARBITER = "arbiter-1"
+# The controller manager and the scheduler are ready when their caches are filled.
+READY = "for port in 10257 10259; do curl --fail --silent --insecure https://127.0.0.1:$port/readyz; done"
 SERVICE = "Requests to a Service's node port"
 
 
@@ -47,8 +49,7 @@ def busiest_master(machines: MachineCluster) -> str:
     (master,) = (name for name in machines.masters if f"{API_ADDRESS[0]}/" in hosts.run([name], "ip address"))
 
     def is_active(role: str) -> bool:
-        lease = machines.get(f"lease --namespace=kube-system kube-{role}")
-        holder = (lease["spec"].get("holderIdentity") or "").partition("_")[0]
+        holder = active_master(machines, role)
         if holder not in ("", master):
             hosts.run([holder], f"kill $(cat /run/tern-machine/{role}.pid)")
         return holder == master
@@ -56,9 +57,8 @@ def busiest_master(machines: MachineCluster) -> str:
     for role in "controller-manager", "scheduler":
         eventually(functools.partial(is_active, role), 180, f"{master} has the {role}", interval=2)
     lead_store(machines, master)
-    # The processes that were stopped are to stand by again.
     eventually(lambda: not machines.errors(master), 60, "all roles run")
-    time.sleep(3)
+    eventually(lambda: hosts.run(machines.masters, READY), 60, "all stand by", ignoring=(AssertionError,))
     return master
 
 

@@ -88,13 +88,18 @@ def lead_store(machines: Any, master: str) -> None:
     machines.hosts.run([master], f"{store} move-leader $({store} member list | grep {master} | cut -d, -f1)")
 
 
+def active_master(machines: Any, role: str) -> str:
+    """The machine that has the role's Lease. Empty while it is released."""
+    lease = machines.get(f"lease --namespace=kube-system kube-{role}")
+    return str(lease["spec"].get("holderIdentity") or "").partition("_")[0]
+
+
 def choose_victim(machines: Any, number: int) -> str:
     """Every other round takes the active controller manager's machine, and makes it lead the store."""
     names: list[str] = machines.masters + machines.nodes
     if number % 2:
         return names[number // 2 % len(names)]
-    lease = machines.get("lease --namespace=kube-system kube-controller-manager")
-    victim: str = lease["spec"]["holderIdentity"].partition("_")[0]
+    victim = active_master(machines, "controller-manager")
     lead_store(machines, victim)
     return victim
 
