@@ -8,6 +8,7 @@ import pytest
 
 from cluster import tern_binary
 from machine_cluster import ETCDCTL, MachineCluster
+from maintenance import states, tern
 from polling import eventually
 from procedures import scripts
 from released_binaries import install, next_release
@@ -89,6 +90,10 @@ def test_two_masters_and_an_arbiter_outlive_either_kind_of_machine():
         cluster.kubectl("rollout status daemonset/everywhere --timeout=2m")
         assert cluster.get("daemonset everywhere")["status"]["numberReady"] == 2
         cluster.kubectl("wait pod/pinned --for=jsonpath={.status.reason}=OutOfpods --timeout=1m")
+
+        # Unlike with two masters alone, a round of reboots needs no --force.
+        planned = tern(cluster, "master-1", "reboot --all --dry-run")
+        assert "error" not in planned and sorted(states(planned)) == [ARBITER, *cluster.masters]
 
         move = (
             f"{ETCDCTL} --endpoints {leader(cluster)['endpoint']} move-leader {member_id(cluster, ARBITER)}"

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from cluster import tern_binary
+from encrypted_traffic import findings
 from machine_cluster import MachineCluster
 from outages import assert_pods_outlast_a_shutdown
 from polling import eventually
@@ -68,8 +69,9 @@ def test_a_node_joins_both_are_upgraded_and_the_master_is_reset_and_restored(tmp
         cluster.kubectl("create configmap after-the-backup")
         hosts.run(["master-1"], "tern reset --yes --force")
         assert hosts.run(["master-1"], TRACES) == ""
-        hosts.run(["master-1"], *scripts("backup.md", "Restoring a backup"), timeout=600)
+        restored = hosts.run(["master-1"], *scripts("backup.md", "Restoring a backup"), timeout=600)
 
+        assert "Pod traffic is not encrypted" in restored
         assert cluster.kubectl("get secret kept --template '{{.data.word | base64decode}}'") == "swordfish"
         assert "after-the-backup" not in cluster.kubectl("get configmaps")
     newer.unlink()
@@ -89,7 +91,8 @@ def restore_from_an_archive(cluster, folder):
     cluster.add_host("master-2")
     refusal = cluster.refusal("master-2", f"echo correct horse >passphrase; tern backup restore {flags}")
     assert "--trial" in refusal
-    hosts.run(["master-1"], f"tern reset --yes --force; tern init --restore {flags}", timeout=600)
+    restore = f"tern reset --yes --force; tern init --restore {flags} --pod-encryption on"
+    hosts.run(["master-1"], restore, timeout=600)
 
     assert {"kept", "archived"} <= set(cluster.kubectl("get configmaps").split())
     assert "# edited" in hosts.run(["master-1"], f"cat {keys}")
@@ -105,6 +108,8 @@ def go_back_to_the_archives_first_moment(cluster, folder):
     cluster.hosts.run(["master-1"], script, timeout=600)
 
     assert {"kept", "archived"} & set(cluster.kubectl("get configmaps").split()) == {"kept"}
+    # At that moment pod traffic was not encrypted yet.
+    eventually(lambda: "goes through WireGuard" in "".join(findings(cluster, "master-1")), 60)
 
 
 def test_a_lone_master_gains_a_name_moves_is_recovered_and_is_restored_from_an_archive(tmp_path):
