@@ -32,7 +32,7 @@ public struct Raft: Hashable, Sendable {
   // - StateMachineSafety: the commit index never decreases, and committed entries are never truncated
   //   (`commit(to:)`, `truncate`).
 
-  private(set) var configuration: RaftConfiguration
+  package private(set) var configuration: RaftConfiguration
   var now: MonotonicTime
   let random: Random
   private(set) var hardState: HardState

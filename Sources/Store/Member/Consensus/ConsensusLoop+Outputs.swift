@@ -92,9 +92,7 @@ extension ConsensusLoop {
       core = Core(Raft(configuration: configuration, restoring: restored, at: now))
       requests.raftStarted(as: configuration.id)
       for peer in peers.links.compactMap(\.peer) { step(.connectionOpened(peer)) }
-    case .setPriorities(let priorities):
-      core?.raft.setPriorities(priorities)
-      delays.priorities = priorities
+    case .setPriorities(let priorities): core?.raft.setPriorities(priorities)
     case .send(let frame, let peer): peers.link(to: peer)?.send(frame)
     case .broadcast(let frame): peers.broadcast(frame)
     case .peerRestarted(let peer):

@@ -28,8 +28,6 @@ struct DelayTracker {
   private static let successorSilence: UInt64 = 2_000_000_000
 
   private var comparison: DelayComparison?
-  /// The election priorities that are not 0.
-  var priorities: [MemberID: Int] = [:]
 
   init(isAdaptive: Bool, now: MonotonicTime) {
     comparison = isAdaptive ? DelayComparison(now: now.nanoseconds) : nil
@@ -65,11 +63,13 @@ struct DelayTracker {
 
   /// Whether all other voters, and at least two, are preferred to this one. Its machine is then likely a small one, such
   /// as an arbiter's, whose stalls say nothing about the leader's. If they lengthened its timeout, it would hold up each
-  /// election, which needs its vote. It cannot depose a leader alone, so a short timeout does no harm.
+  /// election, which needs its vote. With a short timeout it still cannot depose a leader alone.
   private func isLastResort(_ myself: MemberID, in raft: borrowing Raft) -> Bool {
-    guard priorities.count >= 2 else { return false }
-    let (voters, own) = (raft.membership.voters, priorities[myself] ?? 0)
-    return voters.count >= 3 && voters.allSatisfy { $0 == myself || priorities[$0] ?? 0 > own }
+    let configuration = raft.configuration
+    let own = configuration.priority(of: myself)
+    // A member that joins knows the priorities before the voters, and stalls most while it catches up.
+    return configuration.priorities.values.count { $0 > own } >= 2
+      && raft.membership.voters.allSatisfy { $0 == myself || configuration.priority(of: $0) > own }
   }
 
   /// Records the age of the oldest pending sync, also just before Raft learns of its end.

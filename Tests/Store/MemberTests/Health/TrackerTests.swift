@@ -44,18 +44,30 @@ import Testing
   func `a late timer lengthens the election timeout, unless both other members are preferred`(
     priorities: [MemberID: Int], lengthens: Bool
   ) {
+    #expect(
+      timeoutAfterLateTimer(priorities, voters: [.a, .b, .c]) == (lengthens ? 450_000_000 : 100_000_000))
+  }
+
+  @Test func `the last resort knows itself before it votes, and after another member has lost its data`() {
+    let replaced = MemberID(MemberID.b.rawValue | 0x100)
+
+    #expect(timeoutAfterLateTimer([.b: 1, .c: 1], voters: [.b, .c]) == 100_000_000)
+    #expect(timeoutAfterLateTimer([.b: 1, .c: 1], voters: [.a, replaced, .c]) == 100_000_000)
+  }
+
+  private func timeoutAfterLateTimer(_ priorities: [MemberID: Int], voters: [MemberID]) -> UInt64 {
     var configuration = RaftConfiguration(id: .a, seed: 1)
     (configuration.electionTimeout, configuration.maxElectionTimeout) = (100_000_000, 1_000_000_000)
-    let restored = RestoredState(initialMembership: Membership(voters: [.a, .b, .c]))
+    (configuration.priorities, configuration.slotMask) = (priorities, ~0x100)
+    let restored = RestoredState(initialMembership: Membership(voters: voters))
     var raft = Raft(configuration: configuration, restoring: restored, at: time(0))
     var tracker = DelayTracker(isAdaptive: true, now: time(0))
-    tracker.priorities = priorities
     let seen = DelayTracker.Observation(myself: .a, lateness: 90_000_000, isTransferring: false)
 
     _ = tracker.timerFired(&raft, seen, at: time(100)) { _, _ in false }
 
     _ = raft.takeOutputs()
-    #expect(raft.summary.electionTimeout == (lengthens ? 450_000_000 : 100_000_000))
+    return raft.summary.electionTimeout
   }
 
   @Test func `each leader that is learned counts as a change, as in etcd`() {
