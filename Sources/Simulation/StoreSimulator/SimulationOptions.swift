@@ -38,6 +38,8 @@ package struct SimulationOptions: Sendable, Hashable {
   package var watchBufferBytes: Int
   /// What the fault `slowness` means in this run.
   package var slowness: Slowness
+  /// Whether all members but the last have a priority.
+  var hasArbiter = false
   /// Whether clients often ask for the very same change: see `Workload`.
   package var seeksEqualWrites: Bool
 

@@ -10,4 +10,6 @@ package enum Slowness: CaseIterable, Sendable {
   case slowDisks
   /// The leader and its followers pause in turn, for 0.1 to 1.5 s.
   case pauses
+  /// The last member is an arbiter with a tenth of a core: it runs for 10 ms of every 100, unless it leads.
+  case throttledArbiter
 }

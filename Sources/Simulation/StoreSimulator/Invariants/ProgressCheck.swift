@@ -34,6 +34,7 @@ final class ProgressCheck: @unchecked Sendable {
     if !options.isAdaptive { (options.heartbeatMilliseconds, options.electionMilliseconds) = (100, 1000) }
     (options.limits, options.drawsTuning) = (Limits(), false)
     (options.limits.maxRequestBytes, options.limits.logSegmentBytes) = (128 << 10, 1 << 20)
+    options.hasArbiter = options.slowness == .throttledArbiter
     world = try World(options, folder: folder, story: story)
     condition = options.slowness
     random = SplitMix64(seed: ~options.seed)
@@ -55,7 +56,8 @@ final class ProgressCheck: @unchecked Sendable {
     if world.coverage.counts[.memberWithdrawn] != withdrawalsBefore {
       world.violated("HealthyStays", "a member withdrew with \(condition)")
     }
-    if condition == .longRoundTrips || condition == .slowDisks {
+    if condition == .throttledArbiter { checkArbiter() }
+    if [.longRoundTrips, .slowDisks, .throttledArbiter].contains(condition) {
       world.leader?.kill()
       commit(Self.put(bytes: 1))
     }
@@ -87,8 +89,25 @@ final class ProgressCheck: @unchecked Sendable {
           world.timeline.plan(after: draw(milliseconds: 100...1500)) { host.process.resume() }
         }
       }
+    case .throttledArbiter: throttle(world.members[world.members.count - 1])
     case .longRoundTrips: break
     }
+  }
+
+  private func throttle(_ host: SimulatedMember) {
+    if host !== world.leader { host.process.pause() }
+    world.timeline.plan(after: 90 * Self.millisecond) { [self] in
+      host.process.resume()
+      world.timeline.plan(after: 10 * Self.millisecond) { [self] in throttle(host) }
+    }
+  }
+
+  /// An election needs its vote, which it refuses for its own timeout. Its stalls would make that 450 ms.
+  private func checkArbiter() {
+    guard world.options.isAdaptive, let timeout = world.members.last?.member?.status.electionTimeout,
+      timeout >= 400 * Self.millisecond
+    else { return }
+    world.violated("Progress", "the arbiter's election timeout is \(timeout / Self.millisecond) ms")
   }
 
   // MARK: Requests

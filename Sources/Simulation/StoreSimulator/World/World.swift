@@ -64,7 +64,7 @@ final class World {
     networkOptions = network
     Files.make(folder)
     for index in 0..<options.hosts {
-      let member = Self.member(on: index)
+      let member = Self.member(on: index, options)
       let drift = options.faults.contains(.clockDrift) ? Int64(random.below(2001)) - 1000 : 0
       let process = SimulatedProcess(
         self, name: member.name, machine: index,
@@ -96,18 +96,20 @@ final class World {
     }
   }
 
-  private static func member(on machine: Int) -> MemberConfiguration {
+  private static func member(on machine: Int, _ options: SimulationOptions) -> MemberConfiguration {
     let host = "10.0.0.\(machine + 1)"
-    return MemberConfiguration(
+    var member = MemberConfiguration(
       name: String(UnicodeScalar(UInt8(ascii: "a") + UInt8(machine))),
       client: Address(host: host, port: 2379), peer: Address(host: host, port: 2380),
       metrics: Address(host: host, port: 2381))
+    if options.hasArbiter, machine != options.members - 1 { member.priority = 1 }
+    return member
   }
 
   private static func configuration(_ options: SimulationOptions, folder: String) -> ClusterConfiguration {
     var configuration = ClusterConfiguration(
       name: "simulated",
-      members: (0..<options.members).map(member(on:)),
+      members: (0..<options.members).map { member(on: $0, options) },
       dataDirectory: folder,
       timing: options.timing,
       limits: options.limits)
