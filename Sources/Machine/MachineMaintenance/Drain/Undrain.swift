@@ -1,3 +1,4 @@
+internal import KubeClient
 internal import KubeObject
 internal import KubeTypes
 internal import MachineMembership
