@@ -72,9 +72,9 @@ extension Pod {
 }
 
 extension ContainerStatus {
-  /// The first instance gets its ID in the status when it is created. The runtime refuses one that has not started.
+  /// A new instance has its ID in the status before it shows as running. The runtime refuses one that has not started.
   fileprivate var awaitsPostStart: Bool {
-    restartCount == 0 && !containerID.isEmpty
+    !containerID.isEmpty && containerID != lastState.terminated?.containerID
       && ["ContainerCreating", "PodInitializing"].contains(state.waiting?.reason)
   }
 }

@@ -188,4 +188,22 @@ struct PodWorkerFaultTests {
     #expect(pod.worker.containers[0].isRunning)
     #expect(pod.status.containerStatuses[0].restartCount == 2)
   }
+
+  @Test(
+    "given a restart, then the container waits until its postStart hook has succeeded",
+    arguments: [false, true])
+  func postStartAfterRestart(fails: Bool) throws {
+    var pod = try SteppedPod(withPostStart)
+    pod.run()
+    pod.exit("main", code: 1)
+    pod.run(until: "runHook main")
+    let main = pod.status.containerStatuses[0]
+    #expect(main.state.waiting?.reason == "ContainerCreating" && main.lastState.terminated?.exitCode == 1)
+    #expect(pod.status.phase == .running)
+
+    if fails { pod.runtime.errors["runHook"] = (message: "exited with 1", reason: nil) }
+    pod.complete()
+
+    #expect((pod.status.containerStatuses[0].state.running == nil) == fails)
+  }
 }

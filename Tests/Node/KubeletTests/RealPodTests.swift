@@ -289,4 +289,28 @@ struct RealPodTests {
 
     #expect(try node.pod().isReady)
   }
+
+  @Test("given a container that awaits its replacement, when the kubelet restarts, then it is still replaced")
+  func replacementAfterRestart() throws {
+    try node.add(spec: "restartPolicy: OnFailure")
+    (node.machine.runtime.stopExitCode, node.machine.hangs) = (0, ["findImage"])
+    _ = try node.cluster.update(Pod.self, "web") { $0.spec.containers[0].image = "app2" }
+    try node.advance(0)
+
+    try node.restart { node.machine.hangs = [] }
+
+    #expect(try node.pod().isReady && node.main().restartCount == 1)
+  }
+
+  @Test("given a running init container, when its image changes, then it finishes undisturbed")
+  func changedInitImage() throws {
+    try node.add(spec: "initContainers: [{name: setup, image: app}]")
+
+    _ = try node.cluster.update(Pod.self, "web") { $0.spec.initContainers[0].image = "app2" }
+    try node.advance(0)
+
+    #expect(!node.takeCalls().contains("stopContainer"))
+    try node.exit(code: 0)
+    #expect(try node.pod().isReady && node.pod().status.initContainerStatuses[0].restartCount == 0)
+  }
 }

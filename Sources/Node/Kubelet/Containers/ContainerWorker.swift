@@ -97,8 +97,8 @@ struct ContainerWorker: Sendable {
   var current: ContainerInstance? { history.current }
   var previous: ContainerInstance? { history.previous }
   var isRunning: Bool { current?.isRunning ?? false }
-  /// As upstream, a new container is still being created until its postStart hook has returned.
-  var isShownAsRunning: Bool { isRunning && !(run.awaitsPostStart && current?.attempt == 0) }
+  /// As upstream, an instance does not show as running until its postStart hook has succeeded.
+  var isShownAsRunning: Bool { isRunning && run.postStart == .done }
   var isReset: Bool { run.isReset }
 
   /// Its exit calls for a restart of all containers (KEP-5532), which has yet to begin.
@@ -224,6 +224,11 @@ struct ContainerWorker: Sendable {
       last.containerID == current?.id
     {
       run.isReset = true
+    } else if container.role == .regular, status.state.waiting != nil, let current, current.exit != nil,
+      status.lastState.terminated?.containerID == current.id
+    {
+      // The earlier kubelet was about to replace it, so its exit code does not count.
+      run.isReplaced = true
     }
     guard isRunning, status.containerID == current?.id else { return }
     if status.started == true { run.startup.verdict = run.startup.verdict ?? true }
@@ -398,7 +403,8 @@ struct ContainerWorker: Sendable {
     let spec = container.spec
     var gracePeriod = pod.spec.terminationGracePeriodSeconds ?? 30
     let why: String
-    if current?.image != spec.image {
+    // As upstream, an init container finishes its run with the image that it has.
+    if current?.image != spec.image, container.role != .initializer {
       why = "Container \(container.name) definition changed, will be restarted"
       (run.isReplaced, run.isOutdated) = (true, true)
     } else if needsRestartToResize {
