@@ -73,6 +73,22 @@ def stays(condition, seconds):
         time.sleep(1)
 
 
+def power_request(cluster, host, turn="first"):
+    """The arguments with which kubectl asks one machine to go off, as the command would."""
+    tern(cluster, FIRST, "shutdown --dry-run")
+    report = json.loads(annotations(cluster, "tern.dev/power-report")[host])
+    text = f"poweroff {report['boot']} {report['ticket']} {turn} 60"
+    return f"annotate --overwrite node {host} 'tern.dev/power-request={text}'"
+
+
+def run_deaf_pod(cluster, host, grace_period):
+    spec = json.dumps({"spec": {"nodeName": host, "terminationGracePeriodSeconds": grace_period}})
+    name = f"deaf-{host}"
+    cluster.kubectl(f"run {name} --image=localhost/tern-demo --overrides='{spec}' --command -- sleep 9999")
+    cluster.kubectl(f"wait pod/{name} --for=condition=Ready --timeout=2m")
+    return name
+
+
 def test_no_pod_is_replaced_although_the_machines_return_minutes_apart(cluster):
     cluster.kubectl("create --validate=false -f -", stdin=IMPATIENT)
     until(lambda: len(pods(cluster)) >= 11 and cluster.kubectl("wait pods --all --for=condition=Ready"))
@@ -160,9 +176,7 @@ def test_without_a_quorum_only_this_master_goes_off_and_says_so(cluster):
 
 
 def test_all_masters_may_call_it_at_once_and_a_pod_that_hangs_delays_it_only_until_the_timeout(cluster):
-    spec = '{"spec": {"nodeName": "node-1", "terminationGracePeriodSeconds": 600}}'
-    cluster.kubectl(f"run deaf --image=localhost/tern-demo --overrides='{spec}' --command -- sleep 9999")
-    cluster.kubectl("wait pod/deaf --for=condition=Ready --timeout=2m")
+    run_deaf_pod(cluster, "node-1", grace_period=600)
 
     start = time.monotonic()
     commands = [cluster.hosts.start(host, "tern shutdown --yes --timeout 30s") for host in cluster.masters]
@@ -175,6 +189,20 @@ def test_all_masters_may_call_it_at_once_and_a_pod_that_hangs_delays_it_only_unt
         assert command.returncode == 0, output
     cluster.wait_until_off(cluster.machines)
     assert sorted(cluster.asked("poweroff")) == sorted(cluster.machines)
+
+
+def test_a_master_waits_for_a_node_whose_request_comes_late(cluster):
+    names = [run_deaf_pod(cluster, "master-2", grace_period=12), run_deaf_pod(cluster, "node-2", 25)]
+    early, late = power_request(cluster, "master-2", "last"), power_request(cluster, "node-2")
+
+    cluster.kubectl(early)
+    # Its kubelet stops the pods only after the master has found no node to wait for.
+    until(lambda: "master-2" not in cluster.ready_nodes())
+    cluster.kubectl(late)
+
+    cluster.wait_until_off(["master-2", "node-2"])
+    assert cluster.asked("poweroff") == ["node-2", "master-2"]
+    cluster.kubectl(f"delete pod {' '.join(names)} --force")
 
 
 def test_a_node_that_cannot_power_off_starts_its_pods_again(cluster):
@@ -196,19 +224,12 @@ def test_a_node_that_cannot_power_off_starts_its_pods_again(cluster):
 
 def test_a_stored_request_is_void_after_a_minute_a_restart_or_a_boot(cluster):
     """Whatever has brought it back: this is how a machine sees a restored backup."""
-
-    def request(host):
-        tern(cluster, FIRST, "shutdown --dry-run")
-        report = json.loads(annotations(cluster, "tern.dev/power-report")[host])
-        text = f"poweroff {report['boot']} {report['ticket']} first 60"
-        return f"annotate --overwrite node {host} 'tern.dev/power-request={text}'"
-
-    expired, forgotten = request("node-1"), request("node-2")
+    expired, forgotten = power_request(cluster, "node-1"), power_request(cluster, "node-2")
     cluster.hosts.run(["node-2"], "systemctl restart tern")
     cluster.kubectl(forgotten)
     stays(lambda: not cluster.events, 61)
     cluster.kubectl(expired)
-    valid = request("node-2")
+    valid = power_request(cluster, "node-2")
     assert not cluster.events
 
     cluster.kubectl(valid)
