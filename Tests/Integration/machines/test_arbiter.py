@@ -207,3 +207,21 @@ def test_the_arbiters_data_outlives_both_masters():
         cluster.add_master("master-4")
         cluster.add_arbiter(ARBITER)
         assert TOLERANCE in hosts.run(["master-3"], "tern doctor")
+
+
+@pytest.mark.slow
+def test_the_reset_of_an_arbiter_frees_its_name_in_a_recovered_cluster():
+    with MachineCluster(masters=2, arbiter=True) as cluster:
+        hosts, node = cluster.hosts, cluster.get(f"node {ARBITER}")
+        hosts.run([ARBITER], "systemctl stop tern")
+        cluster.destroy("master-2")
+        hosts.run(["master-1"], "systemctl stop tern; tern recover --yes --force", timeout=600)
+        # An arbiter that runs meanwhile may register again before it notices the recovery.
+        del node["metadata"]["resourceVersion"]
+        cluster.kubectl("create --filename -", json.dumps(node))
+        assert ARBITER in cluster.ready_nodes()
+
+        assert f"kubectl delete node {ARBITER}" in hosts.run([ARBITER], "tern reset --yes")
+
+        conditions = cluster.get(f"node {ARBITER}")["status"]["conditions"]
+        assert [each["reason"] for each in conditions if each["type"] == "Ready"] == ["MachineReset"]

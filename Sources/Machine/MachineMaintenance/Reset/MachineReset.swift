@@ -93,8 +93,12 @@ package struct MachineReset: Sendable {
       if !(await retireNode(name)) { remains.append(ResetPlan.remainingNode(name)) }
     case .deleteOwnNode(let masters):
       guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
-      await machine.deleteNode(
-        machine.configuration.name, ifAt: machine.configuration.address, through: masters)
+      let name = machine.configuration.name
+      if !machine.isArbiter {
+        await machine.deleteNode(name, ifAt: machine.configuration.address, through: masters)
+      } else if !(await retireNode(name, through: masters)) {
+        remains.append(ResetPlan.remainingNode(name))
+      }
     case .removePods:
       try await observer.pods.remove()
     case .removeCgroups:
@@ -173,10 +177,10 @@ package struct MachineReset: Sendable {
 
   /// Returns whether the Node is gone. A node may not delete its own, so it reports itself not ready: its endpoints
   /// and addresses then move at once, and the name is free for another join.
-  private func retireNode(_ name: String) async -> Bool {
+  private func retireNode(_ name: String, through masters: [ClusterSettings.Master] = []) async -> Bool {
     let path = "/api/v1/nodes/" + name
     do {
-      _ = try await observer.withAPI { try await $0.raw("DELETE", path) }
+      _ = try await observer.withAPI(on: masters) { try await $0.raw("DELETE", path) }
       return true
     } catch {
       if (error as? APIStatus)?.code == 404 { return true }
@@ -187,11 +191,15 @@ package struct MachineReset: Sendable {
       "lastHeartbeatTime": now, "lastTransitionTime": now,
     ]
     let patch: JSONValue = ["status": ["conditions": [condition]]]
-    _ = try? await observer.withAPI {
-      try await $0.raw(
-        "PATCH", path + "/status", body: patch.encoded(),
-        contentType: "application/strategic-merge-patch+json")
+    do {
+      _ = try await observer.withAPI(on: masters) {
+        try await $0.raw(
+          "PATCH", path + "/status", body: patch.encoded(),
+          contentType: "application/strategic-merge-patch+json")
+      }
+      return false
+    } catch {
+      return (error as? APIStatus)?.code == 404
     }
-    return false
   }
 }

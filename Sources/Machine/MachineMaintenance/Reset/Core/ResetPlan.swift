@@ -27,6 +27,7 @@ struct ResetPlan: Equatable, Sendable {
     /// After the stop, because a running kubelet would undo it.
     case retireNode(name: String)
     /// Its kubelet may have registered with the recovered cluster before the service has noticed the recovery.
+    /// An arbiter has only a node's rights, so it reports its Node as not ready instead.
     case deleteOwnNode(through: [ClusterSettings.Master])
     case removePods(count: Int)
     case removeCgroups
@@ -241,7 +242,7 @@ extension ResetPlan.Step: CustomStringConvertible {
       units.isEmpty ? "stop Tern's processes" : "stop and disable " + units.joined(separator: ", ")
     case .saveData(let copy, _): "save \(copy.contents) in \(copy.file)"
     case .retireNode(let name): "take the Node \(name) out of service"
-    case .deleteOwnNode: "delete this machine's Node, if the recovered cluster has it"
+    case .deleteOwnNode: "take this machine's Node out of service, if the recovered cluster has it"
     case .removePods(let count):
       "stop and remove the kubelet's containers, in \(count) \(count == 1 ? "sandbox" : "sandboxes")"
     case .removeCgroups: "remove the pods' cgroups"

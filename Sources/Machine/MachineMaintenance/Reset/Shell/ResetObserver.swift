@@ -186,7 +186,11 @@ struct ResetObserver: Sendable {
   }
 
   /// A node of the separate units has credentials, but no configuration.
-  func withAPI<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
-    try await (machine?.kubeconfig() ?? KubeConfig.load(path: layout.nodeKubeconfig)).withClient(body)
+  func withAPI<Value>(on masters: [ClusterSettings.Master] = [], _ body: (KubeClient) async throws -> Value)
+    async throws -> Value
+  {
+    var config = try machine?.kubeconfig() ?? KubeConfig.load(path: layout.nodeKubeconfig)
+    if !masters.isEmpty { config.servers = masters.apiServers }
+    return try await config.withClient(body)
   }
 }
