@@ -20,6 +20,11 @@ from namespace_hosts import network_of
 from polling import eventually
 from routed_cluster import Pod, RoutedCluster
 
+PING_RECORD = """table ip pings {
+    set neighbors { type ipv4_addr; flags dynamic; }
+    chain output { type filter hook output priority 0; icmp type echo-reply add @neighbors { ip daddr }; }
+}"""
+NEIGHBOR_REPORT = "tern.dev/neighbors"
 MARKER = b"a secret of the pods"
 PORT = 8473
 POD_NETWORKS = [ipaddress.ip_network("10.244.0.0/16"), ipaddress.ip_network("fd00:10:244::/56")]
@@ -55,6 +60,21 @@ def findings(cluster: RoutedCluster, host: str) -> list[str]:
     ]
 
 
+def await_pings(cluster: RoutedCluster, node: str) -> None:
+    """Until the node has responded to both neighbors.
+
+    A process that has just started judges no node that it has never heard, and asks it only once a second.
+    """
+    cluster.hosts.run([node], f"nft '{PING_RECORD}'")
+
+    def neighbors() -> int:
+        listing = json.loads(cluster.hosts.run([node], "nft --json list set ip pings neighbors"))
+        return len(listing["nftables"][-1]["set"].get("elem", []))
+
+    eventually(lambda: neighbors() >= 2, 60, f"{node} responds to its neighbors")
+    cluster.hosts.run([node], "nft delete table ip pings")
+
+
 def check_node_loss(cluster: RoutedCluster, node: str) -> None:
     """The others' pings through the tunnel notice that the node is cut off, and that it is back."""
 
@@ -62,9 +82,15 @@ def check_node_loss(cluster: RoutedCluster, node: str) -> None:
         def silence() -> object:
             return cluster.get(f"node {node}")["metadata"]["labels"].get("tern.dev/silent")
 
-        eventually(lambda: silence() == expected, 60, f"the silence of {node} is {expected}")
+        def describe() -> str:
+            nodes = [each["metadata"] for each in cluster.get("nodes")["items"]]
+            reports = {each["name"]: each["annotations"].get(NEIGHBOR_REPORT) for each in nodes}
+            return f"the silence of {node} is {expected}, and not {silence()}. The reports are {reports}"
+
+        eventually(lambda: silence() == expected, 60, describe)
 
     await_silence(None)
+    await_pings(cluster, node)
     with cluster.hosts.cut_off(node):
         await_silence("lost")
     await_silence(None)
