@@ -3,6 +3,7 @@
 import os
 import pty
 import select
+import time
 
 import pytest
 
@@ -113,9 +114,9 @@ def test_the_live_view_kills_and_restarts_a_node_and_cleans_up(cluster):
     keyboard, terminal = pty.openpty()
 
     def wait_shown(text):
-        shown = b""
+        shown, deadline = b"", time.monotonic() + 60
         while text.encode() not in shown:
-            assert select.select([keyboard], [], [], 60)[0], shown[-2000:]
+            assert time.monotonic() < deadline and select.select([keyboard], [], [], 60)[0], shown[-2000:]
             shown += os.read(keyboard, 65536)
 
     with cluster.running(cluster.binary, "up", stdin=terminal, stdout=terminal) as up:
@@ -128,7 +129,7 @@ def test_the_live_view_kills_and_restarts_a_node_and_cleans_up(cluster):
         os.write(keyboard, b"\x1b[Ak")
         wait_shown("node-1 was killed")
         os.write(keyboard, b"r")
-        wait_shown("node-1 started")
+        wait_shown("node-1 restarted")
         wait_for(lambda: cluster.init_process("node-1") != first and len(links(cluster)) == 3)
         os.write(keyboard, b"q")
         wait_shown("all stopped")
