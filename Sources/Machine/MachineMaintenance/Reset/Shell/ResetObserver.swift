@@ -189,8 +189,7 @@ struct ResetObserver: Sendable {
   func withAPI<Value>(on masters: [ClusterSettings.Master] = [], _ body: (KubeClient) async throws -> Value)
     async throws -> Value
   {
-    var config = try machine?.kubeconfig() ?? KubeConfig.load(path: layout.nodeKubeconfig)
-    if !masters.isEmpty { config.servers = masters.apiServers }
-    return try await config.withClient(body)
+    if let machine { return try await machine.withAPI(on: masters, body) }
+    return try await KubeConfig.load(path: layout.nodeKubeconfig).withClient(body)
   }
 }
