@@ -84,6 +84,12 @@ def test_a_scenario_ends_the_same_on_kube_apiserver(tern_on_upstream, tern, name
     assert not (found := unexpected(tern_on_upstream[name], tern[name], OTHER_API_SERVER)), "\n".join(found)
 
 
-@pytest.mark.parametrize("run", ["tern", "tern_on_upstream"])
-def test_each_component_stays_within_upstreams_role(request, run):
-    assert re.findall(r".*is forbidden: User.*", request.getfixturevalue(run)["logs"]) == []
+# From that refusal, the scheduler learns that kube-apiserver has DeviceTaintRules turned off.
+@pytest.mark.parametrize(
+    "run, expected", [("tern", set()), ("tern_on_upstream", {("scheduler", "devicetaintrules")})]
+)
+def test_each_component_stays_within_upstreams_role(request, run, expected):
+    refusals = re.findall(r".*is forbidden: User.*", request.getfixturevalue(run)["logs"])
+    watches = [re.search(r" (\S+): cannot watch (\w+)", line) for line in refusals]
+
+    assert all(watches) and {watch.groups() for watch in watches} == expected, refusals
