@@ -13,7 +13,9 @@ extension LoadBalancer {
     idle: TimeAmount.milliseconds(2500), busy: TimeAmount.milliseconds(6500)
   )
   private static let roundPause = Duration.milliseconds(50)
-  private static let roundsBeforeGuessing = 4
+  /// A server that has ever responded to a ping is Tern's. Its silence is likelier a stall than a new firewall rule,
+  /// so it gets as long as still leaves a guess the time to end a connection before `handoverTimeout`.
+  private static let roundsBeforeGuessing = (unknown: 4, pinged: 30)
   /// They must fit into the receive buffer of the server's socket, beside the pings.
   private static let noticesPerBurst = 32
 
@@ -52,6 +54,16 @@ extension LoadBalancer {
     ]
   }
 
+  /// The connections to one server, or to all, each with its `roundsBeforeGuessing`.
+  private func upstreams(of server: Int?) -> [(ObjectIdentifier, Upstream, rounds: Int)] {
+    let (connections, pings) = state.withLock { ($0.connections, $0.pings) }
+    return connections.filter { $0.key == server ?? $0.key }.flatMap { index, upstreams in
+      let isPinged = pings?.indices.firstIndex(of: index).flatMap { pings?.monitor.timeout(of: $0) } != nil
+      let rounds = isPinged ? Self.roundsBeforeGuessing.pinged : Self.roundsBeforeGuessing.unknown
+      return upstreams.map { ($0.key, $0.value, rounds) }
+    }
+  }
+
   /// Drains the connections of one server, or of all. `continues` is asked after each round, and is told whether a
   /// request is known to wait for its response.
   func drain(server: Int?, while continues: (_ isBusy: Bool) -> Bool) async {
@@ -59,10 +71,10 @@ extension LoadBalancer {
     var rounds: [ObjectIdentifier: Int] = [:]
     var isBusy = false
     repeat {
-      let open = state.withLock { $0.connections.filter { $0.key == server ?? $0.key }.flatMap(\.value) }
+      let open = upstreams(of: server)
       let earlier = exchange(&rounds, with: [:])
       isBusy = false
-      for (key, upstream) in open {
+      for (key, upstream, limit) in open {
         guard case .established(let client, let token) = upstream.stage else { continue }
         let response = upstream.channel.remoteAddress.flatMap { address in
           token.flatMap { notifier.send($0, to: address) }
@@ -70,7 +82,7 @@ extension LoadBalancer {
         isBusy = isBusy || response == .busy
         let round = earlier[key, default: 0]
         rounds[key] = round + 1
-        if round >= Self.roundsBeforeGuessing {
+        if round >= limit {
           client.pipeline.fireUserInboundEventTriggered(
             response == nil ? RelayHandler.Drain.byGuess : .byServer)
         }

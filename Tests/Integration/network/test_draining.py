@@ -68,18 +68,27 @@ def test_a_paused_server_gets_no_new_connection_and_fails_no_write(kube):
         for client in kept:
             eventually(lambda client=client: is_served(client), ignoring=(ConnectionRefusedError,))
 
-        kube.replicas[0].signal(signal.SIGSTOP)
-        try:
+        with stalled(kube.replicas[:1]):
             for client in kept:
                 client.request("POST", CONFIG_MAPS, BODY, HEADERS)
             assert all(map(is_served, new))
-        finally:
-            kube.replicas[0].signal(signal.SIGCONT)
 
         assert [client.getresponse().status for client in kept] == [201, 201]
 
 
-def test_a_handover_ends_a_watch_and_completes_the_write_on_its_http2_connection(kube):
+@contextlib.contextmanager
+def stalled(replicas):
+    for replica in replicas:
+        replica.signal(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        for replica in replicas:
+            replica.signal(signal.SIGCONT)
+
+
+@pytest.mark.parametrize("servers_stall", [False, True])
+def test_a_handover_ends_a_watch_and_completes_the_write_on_its_http2_connection(kube, servers_stall):
     (port,) = free_ports(1)
     watcher, writer = (http.client.HTTPConnection("127.0.0.1", port, timeout=60) for _ in range(2))
     flags = ["--floating", f"--listen={FLOATING}", f"--etcd-servers={kube.masters.endpoints}"]
@@ -97,9 +106,11 @@ def test_a_handover_ends_a_watch_and_completes_the_write_on_its_http2_connection
         writer.request("POST", CONFIG_MAPS, headers={**HEADERS, "Expect": "100-continue"})
         assert writer.sock.recv(100).startswith(b"HTTP/1.1 100 ")
         # To the balancer, the watch's event looks like the response to the write.
-        kube.kubectl("create", "configmap", "event")
+        kube.kubectl("create", "configmap", f"event-{int(servers_stall)}")
 
-        holder.terminate()
+        with stalled(kube.replicas if servers_stall else []):
+            holder.terminate()
+            time.sleep(1 if servers_stall else 0)
         watch.read()
         # Longer than a balancer that guesses would leave the connection open.
         time.sleep(1)
