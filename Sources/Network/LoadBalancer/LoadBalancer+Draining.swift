@@ -13,9 +13,11 @@ extension LoadBalancer {
     idle: TimeAmount.milliseconds(2500), busy: TimeAmount.milliseconds(6500)
   )
   private static let roundPause = Duration.milliseconds(50)
-  /// A server that has ever responded to a ping is Tern's. Its silence is likelier a stall than a new firewall rule,
-  /// so it gets as long as still leaves a guess the time to end a connection before `handoverTimeout`.
-  private static let roundsBeforeGuessing = (unknown: 4, pinged: 30)
+  /// A server that has responded to pings may only stall, so it gets longer. A guess must still have time to end
+  /// a connection before `handoverTimeout`, because a new firewall rule or release 0.3.0 looks the same.
+  private static let delayBeforeGuessing = (
+    unknown: TimeAmount.milliseconds(200), pinged: TimeAmount.milliseconds(1500)
+  )
   /// They must fit into the receive buffer of the server's socket, beside the pings.
   private static let noticesPerBurst = 32
 
@@ -54,13 +56,13 @@ extension LoadBalancer {
     ]
   }
 
-  /// The connections to one server, or to all, each with its `roundsBeforeGuessing`.
-  private func upstreams(of server: Int?) -> [(ObjectIdentifier, Upstream, rounds: Int)] {
+  /// The connections to one server, or to all, each with its `delayBeforeGuessing`.
+  private func upstreams(of server: Int?) -> [(ObjectIdentifier, Upstream, delay: TimeAmount)] {
     let (connections, pings) = state.withLock { ($0.connections, $0.pings) }
     return connections.filter { $0.key == server ?? $0.key }.flatMap { index, upstreams in
       let isPinged = pings?.indices.firstIndex(of: index).flatMap { pings?.monitor.timeout(of: $0) } != nil
-      let rounds = isPinged ? Self.roundsBeforeGuessing.pinged : Self.roundsBeforeGuessing.unknown
-      return upstreams.map { ($0.key, $0.value, rounds) }
+      let delay = isPinged ? Self.delayBeforeGuessing.pinged : Self.delayBeforeGuessing.unknown
+      return upstreams.map { ($0.key, $0.value, delay) }
     }
   }
 
@@ -68,25 +70,27 @@ extension LoadBalancer {
   /// request is known to wait for its response.
   func drain(server: Int?, while continues: (_ isBusy: Bool) -> Bool) async {
     let notifier = DrainNotifier()
-    var rounds: [ObjectIdentifier: Int] = [:]
+    var firstNotices: [ObjectIdentifier: NIODeadline] = [:]
     var isBusy = false
     repeat {
       let open = upstreams(of: server)
-      let earlier = exchange(&rounds, with: [:])
+      let earlier = exchange(&firstNotices, with: [:])
       isBusy = false
-      for (key, upstream, limit) in open {
+      for (key, upstream, delay) in open {
         guard case .established(let client, let token) = upstream.stage else { continue }
         let response = upstream.channel.remoteAddress.flatMap { address in
           token.flatMap { notifier.send($0, to: address) }
         }
         isBusy = isBusy || response == .busy
-        let round = earlier[key, default: 0]
-        rounds[key] = round + 1
-        if round >= limit {
+        let firstNotice = earlier[key] ?? .now()
+        firstNotices[key] = firstNotice
+        if .now() >= firstNotice + delay {
           client.pipeline.fireUserInboundEventTriggered(
             response == nil ? RelayHandler.Drain.byGuess : .byServer)
         }
-        if rounds.count.isMultiple(of: Self.noticesPerBurst) { try? await Task.sleep(for: .milliseconds(2)) }
+        if firstNotices.count.isMultiple(of: Self.noticesPerBurst) {
+          try? await Task.sleep(for: .milliseconds(2))
+        }
       }
       try? await Task.sleep(for: Self.roundPause)
     } while continues(isBusy) && !Task.isCancelled
