@@ -1,9 +1,11 @@
 internal import ContainerRuntime
 internal import Glibc
 internal import Host
+internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import KubeProxy
+internal import KubeTypes
 package import Logging
 internal import MachineBackup
 internal import MachineCertificates
@@ -94,9 +96,14 @@ package struct MachineReset: Sendable {
     case .deleteOwnNode(let masters):
       guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
       let name = machine.configuration.name
-      if !machine.isArbiter {
-        await machine.deleteNode(name, ifAt: machine.configuration.address, through: masters)
-      } else if !(await retireNode(name, through: masters)) {
+      guard machine.isArbiter else {
+        return await machine.deleteNode(name, ifAt: machine.configuration.address, through: masters)
+      }
+      // A plain node may have joined under its name.
+      let node = try? await observer.withAPI(on: masters) {
+        try await NodeDrain(name: name, client: $0).read()
+      }
+      if node?.isArbiter == true, !(await retireNode(name, through: masters)) {
         remains.append(ResetPlan.remainingNode(name))
       }
     case .removePods:
@@ -191,15 +198,11 @@ package struct MachineReset: Sendable {
       "lastHeartbeatTime": now, "lastTransitionTime": now,
     ]
     let patch: JSONValue = ["status": ["conditions": [condition]]]
-    do {
-      _ = try await observer.withAPI(on: masters) {
-        try await $0.raw(
-          "PATCH", path + "/status", body: patch.encoded(),
-          contentType: "application/strategic-merge-patch+json")
-      }
-      return false
-    } catch {
-      return (error as? APIStatus)?.code == 404
+    _ = try? await observer.withAPI(on: masters) {
+      try await $0.raw(
+        "PATCH", path + "/status", body: patch.encoded(),
+        contentType: "application/strategic-merge-patch+json")
     }
+    return false
   }
 }
