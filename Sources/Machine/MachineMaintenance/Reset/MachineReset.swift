@@ -1,11 +1,9 @@
 internal import ContainerRuntime
 internal import Glibc
 internal import Host
-internal import HostNetworking
 internal import KubeClient
 internal import KubeObject
 internal import KubeProxy
-internal import KubeTypes
 package import Logging
 internal import MachineBackup
 internal import MachineCertificates
@@ -95,17 +93,8 @@ package struct MachineReset: Sendable {
       if !(await retireNode(name)) { remains.append(ResetPlan.remainingNode(name)) }
     case .deleteOwnNode(let masters):
       guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
-      let name = machine.configuration.name
-      guard machine.isArbiter else {
-        return await machine.deleteNode(name, ifAt: machine.configuration.address, through: masters)
-      }
-      // A plain node may have joined under its name.
-      let node = try? await observer.withAPI(on: masters) {
-        try await NodeDrain(name: name, client: $0).read()
-      }
-      if node?.isArbiter == true, !(await retireNode(name, through: masters)) {
-        remains.append(ResetPlan.remainingNode(name))
-      }
+      await machine.deleteNode(
+        machine.configuration.name, ifAt: machine.configuration.address, through: masters)
     case .removePods:
       try await observer.pods.remove()
     case .removeCgroups:
@@ -182,27 +171,15 @@ package struct MachineReset: Sendable {
     }
   }
 
-  /// Returns whether the Node is gone. A node may not delete its own, so it reports itself not ready: its endpoints
-  /// and addresses then move at once, and the name is free for another join.
-  private func retireNode(_ name: String, through masters: [ClusterSettings.Master] = []) async -> Bool {
-    let path = "/api/v1/nodes/" + name
+  /// Returns whether the Node is gone.
+  private func retireNode(_ name: String) async -> Bool {
     do {
-      _ = try await observer.withAPI(on: masters) { try await $0.raw("DELETE", path) }
+      _ = try await observer.withAPI { try await $0.raw("DELETE", "/api/v1/nodes/" + name) }
       return true
     } catch {
       if (error as? APIStatus)?.code == 404 { return true }
     }
-    let now = JSONValue.string(Timestamp.now().text)
-    let condition: JSONValue = [
-      "type": "Ready", "status": "False", "reason": "MachineReset", "message": "the machine was reset",
-      "lastHeartbeatTime": now, "lastTransitionTime": now,
-    ]
-    let patch: JSONValue = ["status": ["conditions": [condition]]]
-    _ = try? await observer.withAPI(on: masters) {
-      try await $0.raw(
-        "PATCH", path + "/status", body: patch.encoded(),
-        contentType: "application/strategic-merge-patch+json")
-    }
+    try? await observer.withAPI { try await $0.reportLeaving(node: name) }
     return false
   }
 }

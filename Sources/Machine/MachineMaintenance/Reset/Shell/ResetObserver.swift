@@ -186,10 +186,7 @@ struct ResetObserver: Sendable {
   }
 
   /// A node of the separate units has credentials, but no configuration.
-  func withAPI<Value>(on masters: [ClusterSettings.Master] = [], _ body: (KubeClient) async throws -> Value)
-    async throws -> Value
-  {
-    if let machine { return try await machine.withAPI(on: masters, body) }
-    return try await KubeConfig.load(path: layout.nodeKubeconfig).withClient(body)
+  func withAPI<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
+    try await (machine?.kubeconfig() ?? KubeConfig.load(path: layout.nodeKubeconfig)).withClient(body)
   }
 }
