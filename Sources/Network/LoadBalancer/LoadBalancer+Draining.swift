@@ -58,9 +58,9 @@ extension LoadBalancer {
 
   /// The connections to one server, or to all, each with its `delayBeforeGuessing`.
   private func upstreams(of server: Int?) -> [(ObjectIdentifier, Upstream, delay: TimeAmount)] {
-    let (connections, pings) = state.withLock { ($0.connections, $0.pings) }
-    return connections.filter { $0.key == server ?? $0.key }.flatMap { index, upstreams in
-      let isPinged = pings?.indices.firstIndex(of: index).flatMap { pings?.monitor.timeout(of: $0) } != nil
+    state.withLock { $0.connections }.filter { $0.key == server ?? $0.key }.flatMap { index, upstreams in
+      let isPinged =
+        state.withLock { $0.monitor(of: index) }.flatMap { $0.monitor.timeout(of: $0.peer) } != nil
       let delay = isPinged ? Self.delayBeforeGuessing.pinged : Self.delayBeforeGuessing.unknown
       return upstreams.map { ($0.key, $0.value, delay) }
     }

@@ -73,9 +73,9 @@ extension LoadBalancer {
   func recordProgress(of index: Int) {
     let pings = state.withLock { state in
       state.pool.progressed(index, at: .now())
-      return state.pings
+      return state.monitor(of: index)
     }
-    if let pings, let peer = pings.indices.firstIndex(of: index) { pings.monitor.recordProgress(of: peer) }
+    if let pings { pings.monitor.recordProgress(of: pings.peer) }
   }
 
   /// Applies news of a server to the pool.

@@ -62,6 +62,12 @@ package final class LoadBalancer: Sendable {
     var proxyKey: ProxyHeader.Key?
     var clients: [ObjectIdentifier: any Channel] = [:]
     var observer: (@Sendable (SocketAddress, _ isOpen: Bool) -> Void)?
+
+    /// The monitor that pings the server with this index in the pool, and the server's index there.
+    func monitor(of server: Int) -> (monitor: PeerMonitor, peer: Int)? {
+      guard let pings, let peer = pings.indices.firstIndex(of: server) else { return nil }
+      return (pings.monitor, peer)
+    }
   }
 
   /// `IP_TRANSPARENT`, for both families. A socket can bind to an address that the machine lacks, and send from it.
