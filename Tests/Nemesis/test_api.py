@@ -5,7 +5,6 @@ It needs the whole program. Tests/Integration/api/test_api_history.py is the sho
 
 import contextlib
 import random
-import signal
 import time
 
 import pytest
@@ -13,6 +12,7 @@ import pytest
 from api_history import ApiHistory, Connections
 from kube import Kube, Replica, administrator
 from network import ADDRESSES, CLIENTS, Network, links
+from process_pause import paused
 from world import ROUNDS, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.tern]
@@ -58,15 +58,6 @@ def killed(*processes):
     yield
     for process in processes:
         process.start()
-
-
-@contextlib.contextmanager
-def paused(*processes):
-    for process in processes:
-        process.signal(signal.SIGSTOP)
-    yield
-    for process in processes:
-        process.signal(signal.SIGCONT)
 
 
 def faults(net, world, kube, member):

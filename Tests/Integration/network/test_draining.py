@@ -5,7 +5,6 @@ import http.client
 import json
 import os
 import shutil
-import signal
 import subprocess
 import time
 
@@ -14,6 +13,7 @@ import pytest
 from cluster import free_ports, tern_binary
 from kube import KUBECTL, Kube, administrator
 from polling import eventually
+from process_pause import paused
 from proxy_node import Namespace
 
 pytestmark = [
@@ -68,23 +68,12 @@ def test_a_paused_server_gets_no_new_connection_and_fails_no_write(kube):
         for client in kept:
             eventually(lambda client=client: is_served(client), ignoring=(ConnectionRefusedError,))
 
-        with stalled(kube.replicas[:1]):
+        with paused(kube.replicas[0]):
             for client in kept:
                 client.request("POST", CONFIG_MAPS, BODY, HEADERS)
             assert all(map(is_served, new))
 
         assert [client.getresponse().status for client in kept] == [201, 201]
-
-
-@contextlib.contextmanager
-def stalled(replicas):
-    for replica in replicas:
-        replica.signal(signal.SIGSTOP)
-    try:
-        yield
-    finally:
-        for replica in replicas:
-            replica.signal(signal.SIGCONT)
 
 
 @pytest.mark.parametrize("servers_stall", [False, True])
@@ -108,9 +97,11 @@ def test_a_handover_ends_a_watch_and_completes_the_write_on_its_http2_connection
         # To the balancer, the watch's event looks like the response to the write.
         kube.kubectl("create", "configmap", f"event-{int(servers_stall)}")
 
-        with stalled(kube.replicas if servers_stall else []):
+        with paused(*(kube.replicas if servers_stall else [])):
             holder.terminate()
-            time.sleep(1 if servers_stall else 0)
+            # The length of the stall. A balancer that took these servers for kube-apiserver would have closed
+            # the connection 700 ms after the event.
+            time.sleep(0.8 if servers_stall else 0)
         watch.read()
         # Longer than a balancer that guesses would leave the connection open.
         time.sleep(1)
