@@ -10,7 +10,10 @@ extension Ruleset {
   init(enforcing tunnel: EncryptedTunnel) {
     self.init(table: Self.encryptionTable)
     let device = "\"\(PodEncryption.device)\""
-    let inside = Self.literal(["\"lo\"", "\"\(CNIConfiguration.bridgeName)\"", device])
+    // Every packet passes these chains, and two comparisons cost less than a lookup in a set for each rule.
+    func passing(_ link: String) -> [String] {
+      ["\(link) \(device) accept", "\(link) \"\(CNIConfiguration.bridgeName)\" accept"]
+    }
     var (arriving, leaving, masquerading, resets): ([String], [String], [String], [String]) = ([], [], [], [])
     for (family, ip) in [(IPAddress.Family.v4, "ip"), (.v6, "ip6")] {
       func set(_ ranges: [CIDR]) -> String? {
@@ -19,8 +22,8 @@ extension Ruleset {
       }
       guard let pods = set(tunnel.guardedRanges) else { continue }
       for side in ["saddr", "daddr"] {
-        arriving.append("iifname != \(inside) \(ip) \(side) \(pods) counter drop")
-        leaving.append("oifname != \(inside) \(ip) \(side) \(pods) counter drop")
+        arriving.append("\(ip) \(side) \(pods) iifname != \"lo\" counter drop")
+        leaving.append("\(ip) \(side) \(pods) oifname != \"lo\" counter drop")
       }
       // A peer takes only sources in this node's ranges.
       guard let own = set(tunnel.podRanges) else { continue }
@@ -30,14 +33,14 @@ extension Ruleset {
         "\(ip) daddr \(pods) \(ip) daddr != \(own) \(ip) saddr != \(own) meta l4proto tcp ct state established "
           + "ct status & snat == 0 reject with tcp reset")
     }
-    add("arriving", hook: "filter hook prerouting priority -300", arriving)
-    add("leaving", hook: "filter hook postrouting priority 300", leaving)
+    add("arriving", hook: "filter hook prerouting priority -300", passing("iifname") + arriving)
+    add("leaving", hook: "filter hook postrouting priority 300", passing("oifname") + leaving)
     add("masquerading", hook: "nat hook postrouting priority 111", masquerading)
     add("resets", hook: "filter hook output priority 0", resets)
     // Older pods have the link's MTU, and a client outside may never get the ICMP error that says so.
-    let clamp = "tcp flags & (syn | rst) == syn tcp option maxseg size set rt mtu"
+    let (syn, clamp) = ("tcp flags & (syn | rst) == syn", "tcp option maxseg size set rt mtu")
     add(
       "forward", hook: "filter hook forward priority 0",
-      ["oifname \(device) \(clamp)", "iifname \(device) \(clamp)"])
+      ["\(syn) oifname \(device) \(clamp)", "\(syn) iifname \(device) \(clamp)"])
   }
 }
