@@ -19,8 +19,10 @@ package enum Redirection: Hashable, Sendable {
 
 extension ServerConnection {
   private static let handshakePollInterval = TimeAmount.milliseconds(10)
-  /// Lets the handlers of the calls that came together refuse them all.
-  private static let refusalDelay = TimeAmount.milliseconds(1)
+  /// Lets the handlers of the calls that came together refuse them all, and the client act on the first GOAWAY.
+  /// gRPC's C core repeats a call in a busy loop until it has dropped the connection, and a few such loops leave
+  /// it no thread to do that.
+  private static let refusalDelay = TimeAmount.milliseconds(30)
 
   func delayHandshake(until end: NIODeadline) {
     guard rotation?.delaysHandshakes == true, eventLoop.now < end else { return endHandshakeDelay() }

@@ -59,9 +59,14 @@ struct ServerRotationTests {
     for id in [StreamID](arrayLiteral: 1, 5, 7) { peer.data(id, [], end: true) }
 
     try channel.writeInbound(peer.bytes)
+    channel.embeddedEventLoop.advanceTime(by: .milliseconds(29))
+    let early = try channel.frames()
     channel.embeddedEventLoop.advanceTime(by: .milliseconds(1))
 
-    let frames = try channel.frames().filter { [.goAway, .resetStream, .headers].contains($0.type) }
+    #expect(early.count { $0.type == .goAway } == 1 && !early.contains { $0.type == .resetStream })
+    let frames = try (early + channel.frames()).filter {
+      [.goAway, .resetStream, .headers].contains($0.type)
+    }
     #expect(frames.map(\.type) == [.goAway, .goAway, .resetStream, .resetStream, .resetStream])
     #expect(frames.prefix(2).map { $0.payload[3] } == [7, 3])
     #expect(frames.suffix(3).map(\.stream) == [7, 5, 1])
