@@ -165,6 +165,7 @@ def test_a_stalled_upload_loses_its_seat_at_its_timeout(kube, client):
         eventually(lambda: get(kube, "stalled").status == 200)
 
 
+@pytest.mark.slow
 def test_an_upload_that_is_dropped_to_make_room_gets_429_and_loses_its_seat(kube, client):
     configure(kube, client, "hoarder", REJECT, ["hoarder"])
     size, budget = 3 << 20, 512 << 20
