@@ -157,7 +157,12 @@ def events(recording):
     return steps
 
 
-def states(recording):
+def has_sandbox(status):
+    kind = "PodReadyToStartContainers"
+    return any(each["type"] == kind and each["status"] == "True" for each in status["conditions"])
+
+
+def states(recording, is_upstream):
     """The first state of each phase and restart count. Those between depend on when the runtime is polled."""
     steps = defaultdict(dict)
     for pod in recording["pods"]:
@@ -172,7 +177,9 @@ def states(recording):
             status = {key: value for key, value in status.items() if key not in ("podIP", "podIPs")}
             for container in status.get("containerStatuses", []):
                 container["lastState"] = {}
-        seen.setdefault(status["phase"], status)
+        # On a busy machine, upstream reports a pod's end with what it has read before the stop.
+        if status["phase"] == "Running" or not (is_upstream and has_sandbox(status)):
+            seen.setdefault(status["phase"], status)
         if is_ready(pod) and status["containerStatuses"][0]["restartCount"]:
             seen.setdefault("restarted", status)
         if "activeDeadlineSeconds" in pod["spec"] and not is_ready(pod):
@@ -189,4 +196,4 @@ def test_pods_get_the_same_events(recordings):
 
 
 def test_a_watch_shows_the_same_states_of_pods(recordings):
-    assert_same_conversation(*map(states, recordings), ACCEPTED_STATES)
+    assert_same_conversation(*map(states, recordings, (True, False)), ACCEPTED_STATES)
