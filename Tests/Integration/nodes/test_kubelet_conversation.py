@@ -159,7 +159,7 @@ def events(recording):
 
 def has_sandbox(status):
     kind = "PodReadyToStartContainers"
-    return any(each["type"] == kind and each["status"] == "True" for each in status["conditions"])
+    return any(each["type"] == kind and each["status"] == "True" for each in status.get("conditions", []))
 
 
 def states(recording, is_upstream):
