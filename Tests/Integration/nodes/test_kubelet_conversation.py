@@ -17,6 +17,7 @@ from conversations import assert_same_conversation
 from polling import eventually
 from real_nodes import KUBERNETES_BIN, is_ready
 from recorded_nodes import recorded_nodes
+from watched_cluster import condition
 
 pytestmark = [
     pytest.mark.real_nodes,
@@ -157,11 +158,6 @@ def events(recording):
     return steps
 
 
-def has_sandbox(status):
-    kind = "PodReadyToStartContainers"
-    return any(each["type"] == kind and each["status"] == "True" for each in status.get("conditions", []))
-
-
 def states(recording, is_upstream):
     """The first state of each phase and restart count. Those between depend on when the runtime is polled."""
     steps = defaultdict(dict)
@@ -178,7 +174,8 @@ def states(recording, is_upstream):
             for container in status.get("containerStatuses", []):
                 container["lastState"] = {}
         # On a busy machine, upstream reports a pod's end with what it has read before the stop.
-        if status["phase"] == "Running" or not (is_upstream and has_sandbox(status)):
+        has_sandbox = condition(pod, "PodReadyToStartContainers").get("status") == "True"
+        if status["phase"] == "Running" or not (is_upstream and has_sandbox):
             seen.setdefault(status["phase"], status)
         if is_ready(pod) and status["containerStatuses"][0]["restartCount"]:
             seen.setdefault("restarted", status)
