@@ -32,6 +32,7 @@ spec:
 RUNTIMES = {"containerd-1": "containerd://1", "containerd-2": "containerd://2", "crio": "cri-o://"}
 SCOPE_PREFIXES = {"containerd": "cri-containerd", "cri-o": "crio"}
 BURSTABLE = "/sys/fs/cgroup/kubepods.slice/kubepods-burstable.slice"
+RESIZED_LIMITS = ["12", "70000 100000", str(96 << 20)]
 
 
 def deploy(guest, app):
@@ -77,7 +78,7 @@ def check_limits(guest, pod):
     wait_for(lambda: limits(guest, scope)[1:] == ["70000 100000", str(96 << 20)], "the container is resized")
     guest.run("systemctl daemon-reload")
 
-    assert limits(guest, cgroup) == ["12", "70000 100000", str(96 << 20)]
+    assert limits(guest, cgroup) == RESIZED_LIMITS
     assert limits(guest, BURSTABLE) == ["12", "max 100000", "max"]
     assert limits(guest, "/sys/fs/cgroup/kubepods.slice")[2] != "max"
     summary = guest.get("/api/v1/nodes/guest/proxy/stats/summary")
@@ -116,7 +117,7 @@ def lose_power(guest, pod):
 
     same = ready_pod(guest, "web", replacing=pod)
     assert same["metadata"]["uid"] == pod["metadata"]["uid"]
-    assert limits(guest, slice_of(pod)) == ["8", "50000 100000", str(64 << 20)]
+    assert limits(guest, slice_of(pod)) == RESIZED_LIMITS
 
 
 def remove(guest, image):
