@@ -371,8 +371,10 @@ def held_unscheduled_pod(stage: Stage) -> None:
 
 # The scheduler's messages count nodes, so these run before any node changes.
 SCHEDULING = [failed_scheduling, gated_pod, preemption]
-CONTROLLERS = [provisioning, rollout, refused_pods, stateful_set, daemon_set, disruption_budget]
+# The first waits for the pod garbage collector's next pass, while the others run.
+CONTROLLERS = [held_unscheduled_pod]
+CONTROLLERS += [provisioning, rollout, refused_pods, stateful_set, daemon_set, disruption_budget]
 CONTROLLERS += [job_success, job_failure, job_failure_policy, job_deadline, job_suspension, cron_job]
 CONTROLLERS += [terminating_endpoint, volume_binding, resource_claim, taint_eviction, node_failure]
 # These wait for the pod garbage collector, which takes up to 80 s.
-COLLECTED = [orphan, out_of_service, held_unscheduled_pod]
+COLLECTED = [orphan, out_of_service]
