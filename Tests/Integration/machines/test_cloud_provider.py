@@ -66,20 +66,34 @@ def served_names(cluster):
     return cluster.hosts.run(["node-1"], f"openssl x509 -noout -ext subjectAltName -in {file}")
 
 
+def list_another_internal_address(cluster):
+    cluster.hosts.run(["node-1"], "ip address add 10.0.0.121/24 dev eth0")
+    listed = {"ExternalIP": address_of("node-1"), "InternalIP": "10.0.0.121", "Hostname": "node-1"}
+    addresses = [{"type": kind, "address": address} for kind, address in listed.items()]
+    patch_status(cluster, "node node-1", {"addresses": addresses})
+
+
 def listen_on_the_providers_port(cluster):
     with network_of(cluster.hosts.processes["master-1"]):
         return socket.create_server(("10.0.0.11", 10258))
 
 
-def test_init_leaves_the_node_the_names_and_the_port_to_the_provider():
-    with MachineCluster(init_flags="--cloud-provider=external", floating=False) as cluster:
+def test_init_leaves_the_nodes_their_addresses_the_names_and_the_port_to_the_provider():
+    with MachineCluster(nodes=1, init_flags="--cloud-provider=external", floating=False) as cluster:
         eventually(lambda: holder(cluster, "tern-cloud-controller-manager"), 90, interval=0.5)
 
         take_the_providers_names(cluster)
         listen_on_the_providers_port(cluster).close()
 
-        assert [node["spec"].get("providerID") for node in uninitialized_nodes(cluster)] == [None]
+        assert [node["spec"].get("providerID") for node in uninitialized_nodes(cluster)] == [None, None]
         assert "--cloud-provider=external" in cluster.hosts.run(["master-1"], "tern token create")
+
+        cluster.kubectl(f"{AS_PROVIDER} taint node node-1 {TAINT}-")
+        list_another_internal_address(cluster)
+
+        eventually(
+            lambda: "10.0.0.121" in served_names(cluster), 90, interval=0.5, ignoring=(AssertionError,)
+        )
 
 
 @pytest.mark.slow
@@ -130,11 +144,8 @@ def test_a_nodes_certificate_follows_the_internal_address_that_the_cloud_lists()
         take_the_providers_names(cluster)
         cluster.kubectl(f"{AS_PROVIDER} taint node master-1 node-1 {TAINT}-")
         eventually(health, 90, ignoring=(AssertionError,), interval=0.5)
-        cluster.hosts.run(["node-1"], "ip address add 10.0.0.121/24 dev eth0")
-        listed = {"ExternalIP": address_of("node-1"), "InternalIP": "10.0.0.121", "Hostname": "node-1"}
-        addresses = [{"type": kind, "address": address} for kind, address in listed.items()]
 
-        patch_status(cluster, "node node-1", {"addresses": addresses})
+        list_another_internal_address(cluster)
 
         eventually(lambda: "10.0.0.121" in served_names(cluster), 90, interval=0.5)
         eventually(health, 90, ignoring=(AssertionError,), interval=0.5)
