@@ -66,11 +66,12 @@ def served_names(cluster):
     return cluster.hosts.run(["node-1"], f"openssl x509 -noout -ext subjectAltName -in {file}")
 
 
-def list_another_internal_address(cluster):
+def move_certificate_to_another_address(cluster):
     cluster.hosts.run(["node-1"], "ip address add 10.0.0.121/24 dev eth0")
     listed = {"ExternalIP": address_of("node-1"), "InternalIP": "10.0.0.121", "Hostname": "node-1"}
     addresses = [{"type": kind, "address": address} for kind, address in listed.items()]
     patch_status(cluster, "node node-1", {"addresses": addresses})
+    eventually(lambda: "10.0.0.121" in served_names(cluster), 90, interval=0.5)
 
 
 def listen_on_the_providers_port(cluster):
@@ -89,11 +90,8 @@ def test_init_leaves_the_nodes_their_addresses_the_names_and_the_port_to_the_pro
         assert "--cloud-provider=external" in cluster.hosts.run(["master-1"], "tern token create")
 
         cluster.kubectl(f"{AS_PROVIDER} taint node node-1 {TAINT}-")
-        list_another_internal_address(cluster)
-
-        eventually(
-            lambda: "10.0.0.121" in served_names(cluster), 90, interval=0.5, ignoring=(AssertionError,)
-        )
+        eventually(lambda: served_names(cluster), 90, interval=0.5, ignoring=(AssertionError,))
+        move_certificate_to_another_address(cluster)
 
 
 @pytest.mark.slow
@@ -145,9 +143,8 @@ def test_a_nodes_certificate_follows_the_internal_address_that_the_cloud_lists()
         cluster.kubectl(f"{AS_PROVIDER} taint node master-1 node-1 {TAINT}-")
         eventually(health, 90, ignoring=(AssertionError,), interval=0.5)
 
-        list_another_internal_address(cluster)
+        move_certificate_to_another_address(cluster)
 
-        eventually(lambda: "10.0.0.121" in served_names(cluster), 90, interval=0.5)
         eventually(health, 90, ignoring=(AssertionError,), interval=0.5)
         issued = certificates()
         cluster.hosts.run(["node-1"], "systemctl restart tern")
