@@ -180,6 +180,34 @@ def test_drains_an_upgrade_a_rotation_and_a_replacement_fail_no_request(tmp_path
 
 
 @pytest.mark.slow
+def test_an_arbiter_is_replaced_only_while_both_masters_run():
+    with MachineCluster(masters=2, arbiter=True) as cluster:
+        hosts = cluster.hosts
+        cluster.add_host("master-3")
+        command = f"{cluster.join_command(master=True)} --replace {ARBITER}"
+        hosts.run(["master-2"], "systemctl stop tern")
+
+        assert "cannot be replaced while a master is down: master-2" in cluster.refusal("master-3", command)
+
+        hosts.run(["master-2"], "systemctl start tern")
+        joined = hosts.run(["master-3"], command, timeout=600)
+        assert "The masters are master-1, master-2, master-3." in joined
+
+
+@pytest.mark.slow
+def test_a_dead_arbiter_is_replaced_by_another():
+    with MachineCluster(masters=2, arbiter=True) as cluster:
+        cluster.destroy(ARBITER)
+
+        joined = cluster.add_arbiter("arbiter-2", flags=f"--replace {ARBITER}")
+
+        assert "and the arbiter is arbiter-2. The cluster tolerates the failure of 1." in joined
+        eventually(
+            lambda: TOLERANCE in cluster.hosts.run(["master-1"], "tern doctor || true"), 60, interval=2
+        )
+
+
+@pytest.mark.slow
 def test_the_arbiters_data_outlives_both_masters():
     with MachineCluster(masters=2, arbiter=True) as cluster:
         hosts, home = cluster.hosts, lambda host: cluster.hosts.directory / host / "home"

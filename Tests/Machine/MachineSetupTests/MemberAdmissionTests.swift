@@ -79,6 +79,19 @@ extension MemberAdmission.Step {
     #expect(joining.nextStep(in: view(member(1), member(2), member(9))) == .done)
   }
 
+  @Test mutating func `the replacement of an arbiter removes no master that is down`() {
+    joining.replaced = "master-3"
+    var silent = view(member(1), member(2, down: 3), member(3))
+    silent.settings.masters[2].isArbiter = true
+    #expect(joining.nextStep(in: silent).summary == "wait")
+
+    silent.members[1].downFor = .seconds(60)
+
+    #expect(joining.nextStep(in: silent).summary == "refuse")
+    joining.replaced = "master-2"
+    #expect(joining.nextStep(in: silent).summary == "remove master-2")
+  }
+
   @Test mutating func `a master is added, promoted and entered in the settings`() {
     var learner = member(9, down: 0, isLearner: true)
     learner.name = ""

@@ -164,9 +164,18 @@ struct MemberAdmission: Sendable {
     guard let first = down.first, view.voters.count - down.count <= (view.voters.count + 1) / 2 else {
       return .addLearner
     }
-    guard down.count > 1 else { return removal(of: first, "no master can be added while it is a member") }
+    let arbiter = replacedArbiter(in: view)
+    if down.count == 1, arbiter == nil {
+      return removal(of: first, "no master can be added while it is a member")
+    }
     let names = down.map(\.label).joined(separator: ", ")
     guard down.allSatisfy(isDead) else { return .wait("the masters that are down: \(names)") }
+    // To remove a master and then retire the arbiter too would leave the cluster a voter short.
+    if let arbiter {
+      return .refuse(
+        "the arbiter \(arbiter) cannot be replaced while a master is down: \(names). Start that, and run this "
+          + "command again. If it is gone for good, name it with --replace instead.")
+    }
     return .refuse(
       "no master can be added while these are down: \(names). Start one, or name one that is gone for good with "
         + "--replace NAME.")

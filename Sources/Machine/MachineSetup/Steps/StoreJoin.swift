@@ -120,8 +120,7 @@ struct StoreJoin {
         RPC.Cluster.memberPromote, Etcdserverpb_MemberPromoteRequest.with { $0.id = member.id })
       say("Promoted \(member.label), which has caught up")
     case .remove(let member, let cause):
-      try await machine.withStore(on: masters) { try await MasterMembership.removeMember(member.id, $0) }
-      say("Removed \(member.label): \(cause)")
+      if try await remove(member) { say("Removed \(member.label): \(cause)") }
     case .enter(let master):
       try await MasterMembership.changeMasters(through: masters, from: machine) {
         $0.contains { $0.name == master.name } ? $0 : $0 + [master]
@@ -136,6 +135,26 @@ struct StoreJoin {
     case .refuse, .done: preconditionFailure("they end the loop")
     }
     return nil
+  }
+
+  /// A voter may be down because `tern reboot` or `tern upgrade` restarts it, so its removal waits for their lock.
+  /// Returns false if the member is not to be removed any more after that wait.
+  private mutating func remove(_ member: MembershipView.Member) async throws -> Bool {
+    let (machine, holder) = (machine, "the join of \(admission.own.name)")
+    return try await machine.withStore(on: masters) { store in
+      guard !member.isLearner else {
+        try await MasterMembership.removeMember(member.id, store)
+        return true
+      }
+      return try await MaintenanceLock.holding(as: holder, in: store) { _ in
+        let view = try await observe()
+        guard case .remove(let due, _) = admission.nextStep(in: view), due.id == member.id else {
+          return false
+        }
+        try await MasterMembership.removeMember(member.id, store)
+        return true
+      }
+    }
   }
 
   /// The store knows only the masters' names. It takes a member also while no API server responds.
