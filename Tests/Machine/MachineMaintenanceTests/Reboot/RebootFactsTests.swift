@@ -92,6 +92,15 @@ private func round(of names: String...) -> RebootRound {
     #expect(facts.quorumProblem(of: "m1", isForced: true)?.kind == (count < 5 ? .quorum : nil))
   }
 
+  @Test(arguments: ["m1", "m2"])
+  func `force excuses one master beside an arbiter`(name: String) {
+    var facts = healthy(masters: 2)
+    facts.masters.settings.masters[1].isArbiter = true
+
+    #expect(facts.quorumProblem(of: name, isForced: false)?.kind == .tooFewMasters)
+    #expect(facts.quorumProblem(of: name, isForced: true) == nil)
+  }
+
   @Test mutating func `the failure of a machine that is done stops the round, unless it is skipped`() {
     var all = round(of: "n1", "m1")
     all.update("n1") { $0.state = .done }

@@ -79,15 +79,15 @@ struct RebootFacts {
     return healthProblem(of: name).map { problem(.unhealthy, $0) }
   }
 
-  /// Nil if the others can write while it is off. `isForced` excuses only a cluster of one or two working masters.
+  /// Nil if the others can write while it is off. `isForced` excuses only a cluster of one or two working voters.
   func quorumProblem(of name: String, isForced: Bool) -> Problem? {
     guard masters.isConfirmed, masters.hasReadyQuorum else {
       return Problem(machine: name, kind: .quorum, message: "the store has no quorum")
     }
     let plan = DrainPlan(name: name, nodes: nodes, pods: [], masters: masters)
     guard isMaster(name), let objection = plan.quorumObjection else { return nil }
-    let count = masters.voters.count
-    guard count < 3, plan.successors.count == count - 1 else {
+    let othersWork = masters.voters.allSatisfy { $0.name == name || masters.problem(of: $0.name) == nil }
+    guard masters.voters.count < 3, othersWork else {
       return Problem(machine: name, kind: .quorum, message: objection)
     }
     return isForced ? nil : Problem(machine: name, kind: .tooFewMasters, message: objection)
