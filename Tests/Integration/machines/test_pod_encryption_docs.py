@@ -106,10 +106,22 @@ class ClusterOfTwoHomes(RoutedCluster):
         super().build()
 
 
+class ClusterOfTwoEqualHomes(ClusterOfTwoHomes):
+    """Each router has given its node the same address."""
+
+    def build(self):
+        nodes, self.nodes = self.nodes, []
+        super().build()
+        join = f"{self.report['joinNode']['command']} --node-ip 192.168.1.10"
+        self.hosts.run(nodes, f"ip address add 192.168.1.10/32 dev eth0\n{join}", timeout=900)
+        self.nodes = nodes
+
+
 @pytest.mark.slow
-def test_two_sites_behind_nat_need_a_forwarded_port():
+@pytest.mark.parametrize("homes", [ClusterOfTwoHomes, ClusterOfTwoEqualHomes])
+def test_two_sites_behind_nat_need_a_forwarded_port(homes):
     addresses = {"master-1": "10.0.0.11", "node-1": "10.0.1.21", "node-2": "10.0.2.22"}
-    with ClusterOfTwoHomes(addresses, "--pod-encryption on") as cluster, Capture(cluster) as capture:
+    with homes(addresses, "--pod-encryption on") as cluster, Capture(cluster) as capture:
         pods = cluster.start_pods()
         assert all("mtu 1440" in pod.network.run("ip", "link", "show", "eth0") for pod in pods.values())
         with Chatter(pods) as chatter:

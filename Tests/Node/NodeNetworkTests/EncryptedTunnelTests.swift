@@ -85,6 +85,23 @@ import WireGuard
     #expect(plan.encryptedTunnel?.peers.map(\.name) == ["b"] && plan.encryptedTunnel?.routes == [])
   }
 
+  @Test(arguments: [PodEncryption.preparing, .on])
+  mutating func `a node with this node's address behind another NAT is a peer`(state: PodEncryption) throws {
+    view.encryption["cluster-info"] = state
+    add("b", 2, keyOf: "b") {
+      let addresses: JSONValue = [
+        ["type": "InternalIP", "address": "192.0.2.1"], ["type": "ExternalIP", "address": "203.0.113.2"],
+      ]
+      $0.set("status", "addresses", to: addresses)
+    }
+
+    let plan = plan()
+
+    let peer = try #require(plan.encryptedTunnel?.peers.first)
+    #expect(peer.endpoints.map(\.text) == ["203.0.113.2:8473"] && peer.ranges == [CIDR("10.244.2.0/24")!])
+    #expect(plan.commands == [] && plan.tunnelCommands == [])
+  }
+
   @Test mutating func `only the word off ends encryption`() {
     host.savedTunnel = plan().encryptedTunnel
 

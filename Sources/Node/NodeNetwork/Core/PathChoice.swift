@@ -21,7 +21,8 @@ struct PathChoice: Equatable, Sendable {
     }
     report = NetworkReport(mode: desired.mode, networks: networks, port: desired.vxlanPort)
     let attached = host.links.flatMap(\.attachedNetworks)
-    for route in routes {
+    // Only WireGuard reaches a node that has this node's address.
+    for route in routes where !desired.nodeAddresses.contains(route.nextHop) {
       guard let peer = desired.reports[route.destination] else {
         if attached.contains(where: { $0.contains(route.nextHop) }) {
           self.routes.append(route)
