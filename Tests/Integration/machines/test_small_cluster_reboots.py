@@ -26,7 +26,9 @@ def test_fewer_than_three_masters_are_rebooted_only_with_force(masters):
 def test_one_master_beside_an_arbiter_is_rebooted_only_with_force():
     with PoweredCluster(masters=2, arbiter=True, init_flags="--pods-on-masters always") as small:
         small.destroy("master-2")
+        small.machines.remove("master-2")
         until(lambda: small.hosts.run([FIRST], "tern member remove master-2"))
+        deploy_application(small)
         assert {kind for _, kind in problems(tern(small, FIRST, "reboot --all"))} == {"tooFewMasters"}
 
         tern(small, FIRST, "reboot --all --force")
