@@ -24,7 +24,7 @@ def test_fewer_than_three_masters_are_rebooted_only_with_force(masters):
 
 
 def test_one_master_beside_an_arbiter_is_rebooted_only_with_force():
-    with PoweredCluster(masters=2, arbiter=True, init_flags="--pods-on-masters always") as small:
+    with PoweredCluster(masters=2, nodes=1, arbiter=True, init_flags="--pods-on-masters always") as small:
         small.destroy("master-2")
         small.machines.remove("master-2")
         until(lambda: small.hosts.run([FIRST], "tern member remove master-2"))
@@ -34,7 +34,7 @@ def test_one_master_beside_an_arbiter_is_rebooted_only_with_force():
         tern(small, FIRST, "reboot --all --force")
 
         wait_until_finished(small)
-        assert (small.asked("reboot"), cordoned(small)) == (["arbiter-1", FIRST], [])
+        assert (small.asked("reboot"), cordoned(small)) == (["node-1", "arbiter-1", FIRST], [])
 
 
 def test_a_join_does_not_remove_a_master_that_is_slow_to_reboot():
