@@ -208,7 +208,8 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         others = dataclasses.replace(others, needs=[*others.needs, "build-programs"])
     added = [
         dataclasses.replace(debug_build("build-programs", ["crash-images", "tern-masters"]), needs=["build"]),
-        Stage("library", [["python3", "scripts/testing/library_example.py"]], is_build=True, after=["build"]),
+        # It has one compiler for most of its time, so on its own it would leave a core idle.
+        Stage("library", [["python3", "scripts/testing/library_example.py"]], is_build=True),
         containers,
         compatibility_tests(),
         others,

@@ -66,6 +66,7 @@ PURE_MODULES = frozenset(
         "SchedulerTests",
         "SimulatedNodesTests",
         "StorageControllersTests",
+        "StoreSimulatorTests",
         "StrategiesTests",
         "StringFormatsTests",
         "SystemCallTests",
@@ -80,9 +81,10 @@ PURE_MODULES = frozenset(
     }
 )
 
-# The serial tests run as two processes, and the second has these folders of Tests. Modules that share a range
-# of ports, or the machine's cgroups, must stay in one process.
-SECOND_PROCESS = ("Store", "Node")
+# The serial tests run as two processes, and the second has these folders of Tests. The other tests with real
+# timers wait for both, so both should take equally long. Modules that share a range of ports, or the
+# machine's cgroups, must stay in one process.
+SECOND_PROCESS = ("Store", "Node", "Machine", "PowerLoss")
 
 
 def pattern(modules: frozenset[str]) -> str:
