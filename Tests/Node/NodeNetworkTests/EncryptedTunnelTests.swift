@@ -102,6 +102,25 @@ import WireGuard
     #expect(plan.commands == [] && plan.tunnelCommands == [])
   }
 
+  @Test mutating func `without a setting, the host's own state decides on a node with its address`() {
+    add("b", 2, keyOf: "b") {
+      $0.set("status", "addresses", to: [["type": "InternalIP", "address": "192.0.2.1"]])
+    }
+    let tunnel = plan().encryptedTunnel
+    view.encryption = [:]
+    for name in ["a", "b"] {
+      view.nodes[name]?.encryption = EncryptionReport(.preparing, key: Self.key(name))
+    }
+
+    let plain = plan(cluster: [])
+    host.savedTunnel = tunnel
+    let encrypted = plan(cluster: [])
+
+    #expect(encrypted.encryptedTunnel?.peers.map(\.name) == ["b"])
+    #expect(plain.encryptedTunnel == nil && plain.commands == [])
+    #expect(plain.ruleset?.script.contains("10.244.2.0") == false)
+  }
+
   @Test mutating func `only the word off ends encryption`() {
     host.savedTunnel = plan().encryptedTunnel
 

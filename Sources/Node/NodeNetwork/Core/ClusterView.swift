@@ -89,8 +89,6 @@ struct ClusterView: Equatable, Sendable {
     }
     guard mode != .external else { return (network, []) }
     network.podRanges = own?.podRanges ?? []
-    // Behind its own NAT, another node may have this node's address. WireGuard reaches it by its key.
-    let usesKeys = network.encryption.map { $0 != .off } ?? network.hasEncryptingNode
     var problems: [String] = []
     var taken = DisjointRanges()
     for range in network.podRanges { _ = taken.insert(range) }
@@ -107,7 +105,7 @@ struct ClusterView: Equatable, Sendable {
           problems.append(prefix + objection)
         } else if !taken.insert(range) {
           problems.append(prefix + "it overlaps the range of another node")
-        } else if let hop, usesKeys || !network.nodeAddresses.contains(hop) {
+        } else if let hop {
           network.routes.append(PodRoute(destination: range, nextHop: hop))
           network.reports[range] = node.report
           network.nodeNames[range] = other

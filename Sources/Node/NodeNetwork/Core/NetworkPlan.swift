@@ -39,8 +39,13 @@ struct NetworkPlan: Equatable, Sendable {
 
   init(_ desired: DesiredNetwork, on host: HostNetwork, announcing announced: [IPAddress] = []) {
     let held = planAddresses(desired, on: host, announcing: Set(announced))
-    let routes = harmlessRoutes(of: desired, on: host)
-    planEncryption(of: routes, desired, on: host)
+    let encryption = Self.encryption(of: desired, on: host)
+    // Behind its own NAT, another node may have this node's address. Only WireGuard reaches it, by its key.
+    let reachable = desired.routes.filter {
+      encryption != .off || !desired.nodeAddresses.contains($0.nextHop)
+    }
+    let routes = harmlessRoutes(among: reachable, of: desired, on: host)
+    planEncryption(encryption, of: routes, desired, on: host)
     let enforced = encryptedTunnel.flatMap { $0.isEnforced ? $0 : nil }
     let paths = PathChoice(for: enforced == nil ? routes : [], of: desired, on: host)
     (report, problems) = (paths.report, problems + paths.problems)
@@ -57,7 +62,7 @@ struct NetworkPlan: Equatable, Sendable {
       let others = desired.clusterRanges.isEmpty ? routes.map(\.destination) : desired.clusterRanges
       ruleset = Ruleset(
         podRanges: desired.podRanges, clusterRanges: others + desired.podRanges, held: held,
-        portMappings: desired.portMappings, overlay: Self.rules(for: paths, among: desired.routes, on: host))
+        portMappings: desired.portMappings, overlay: Self.rules(for: paths, among: reachable, on: host))
     }
     if !desired.podRanges.isEmpty {
       let (ranges, present) = (desired.podRanges, host.cniConfiguration)
@@ -93,10 +98,15 @@ struct NetworkPlan: Equatable, Sendable {
     }
   }
 
-  private mutating func planEncryption(of routes: [PodRoute], _ desired: DesiredNetwork, on host: HostNetwork)
-  {
+  /// While cluster-info does not say, a host keeps its own state, and a new one follows the other nodes.
+  private static func encryption(of desired: DesiredNetwork, on host: HostNetwork) -> PodEncryption {
     let isNew = host.cniConfiguration == nil
-    let state = desired.encryption ?? host.encryption ?? (isNew && desired.hasEncryptingNode ? .on : .off)
+    return desired.encryption ?? host.encryption ?? (isNew && desired.hasEncryptingNode ? .on : .off)
+  }
+
+  private mutating func planEncryption(
+    _ state: PodEncryption, of routes: [PodRoute], _ desired: DesiredNetwork, on host: HostNetwork
+  ) {
     guard state != .off else { return }
     guard desired.mode != .external else {
       refusedEncryption = state
@@ -128,11 +138,13 @@ struct NetworkPlan: Equatable, Sendable {
 
   /// Leaves out the routes that would take traffic from machines on the nodes' link. The host knows that link's
   /// network, whatever the Nodes say.
-  private mutating func harmlessRoutes(of desired: DesiredNetwork, on host: HostNetwork) -> [PodRoute] {
+  private mutating func harmlessRoutes(
+    among routes: [PodRoute], of desired: DesiredNetwork, on host: HostNetwork
+  ) -> [PodRoute] {
     // The pod network may be a part of the link's network on purpose.
     let intended = desired.clusterRanges.isEmpty ? desired.podRanges : desired.clusterRanges
     let networks = host.links.flatMap(\.networks).filter { !intended.contains(where: $0.covers) }
-    return desired.routes.filter { route in
+    return routes.filter { route in
       let machines = desired.nodeAddresses + [route.nextHop]
       let harmed = networks.first { $0.overlaps(route.destination) && machines.contains(where: $0.contains) }
       guard let harmed else { return true }
