@@ -12,8 +12,6 @@ PURE_MODULES = frozenset(
         "APISimulatorTests",
         "AdmissionExpressionsTests",
         "AdmissionPoliciesTests",
-        "AdmissionTests",
-        "AdmissionWebhooksTests",
         "StoreAuthorizationTests",
         "BatchControllersTests",
         "BootstrapTokensTests",

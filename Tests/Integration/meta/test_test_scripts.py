@@ -75,6 +75,16 @@ def test_the_tables_name_only_what_exists():
     assert PURE_MODULES - swift_folders(ROOT).keys() == set()
 
 
+def test_no_swift_test_at_idle_priority_has_a_timer():
+    """Such a test may get no CPU time for minutes, which ends any time limit."""
+    folders = swift_folders(ROOT)
+    files = [file for name in PURE_MODULES for file in (ROOT / folders[name]).rglob("*.swift")]
+
+    timed = [file.name for file in files if re.search(r"\.timeLimit\(|Task\.sleep\(", file.read_text())]
+
+    assert files and timed == []
+
+
 def test_swift_tests_are_counted_without_suites_and_cases():
     log = """
 ◇ Test case passing 1 argument n → 1 to "b" started.
