@@ -64,6 +64,22 @@ def assert_lacks_the_keys_of_kubernetes(cluster):
             assert not any(each in content for each in secret), file
 
 
+def assert_replacement_waits_for_the_maintenance_lock(cluster):
+    """A voter that is down may only be rebooting."""
+    hosts, lock = cluster.hosts, "/tern/cluster/upgrade"
+    command = f"{cluster.join_command(flags='--arbiter')} --replace {ARBITER}"
+    cluster.destroy(ARBITER)
+    cluster.add_host("arbiter-2")
+    hosts.run(["master-1"], f"{ETCDCTL} put {lock} 'a reboot'")
+
+    join = hosts.start("arbiter-2", command)
+
+    assert any(line.startswith("waiting for a reboot") for line in join.stdout)
+    assert ARBITER in hosts.run(["master-1"], f"{ETCDCTL} member list")
+    hosts.run(["master-1"], f"{ETCDCTL} del {lock}")
+    assert "and the arbiter is arbiter-2." in join.communicate(timeout=600)[0]
+
+
 def test_two_masters_and_an_arbiter_outlive_either_kind_of_machine():
     with MachineCluster(masters=2) as cluster:
         hosts = cluster.hosts
@@ -112,6 +128,8 @@ def test_two_masters_and_an_arbiter_outlive_either_kind_of_machine():
                 eventually(lambda name=lost: silence(name) == "lost", 40, ignoring=(AssertionError,))
                 cluster.kubectl(f"--server https://10.0.0.11:6443 create configmap without-{lost}")
             eventually(lambda name=lost: silence(name) is None, 90, ignoring=(AssertionError,))
+
+        assert_replacement_waits_for_the_maintenance_lock(cluster)
 
 
 @pytest.mark.slow
