@@ -90,6 +90,8 @@ def test_the_frontend_changes_only_the_modules_and_files_that_it_lists(tmp_path)
 
     assert passed("-O", "-module-name", "Raft") == ["-O", "-module-name", "Raft"]
     assert passed("-O", "-module-name", "TOMLKit")[0] == "-Onone"
+    assert passed("-Onone", "-module-name", "Raft")[:3] == ["-O", "-assert-config", "Debug"]
+    assert passed("-Onone", "-module-name", "RaftTests")[0] == "-Onone"
     first, second, *_ = passed(used, unused, "-module-name", "NIOHTTP1")
     assert first == used and second != unused and Path(second).read_text() == ""
 
