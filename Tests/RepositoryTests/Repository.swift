@@ -1,9 +1,12 @@
 import Foundation
+import Synchronization
 import TestSupport
 
 /// The files of this checkout.
 enum Repository {
   private static let root = Checkout.root
+  /// Several rules read all of Sources.
+  private static let parsed = Mutex<[URL: SwiftFile]>([:])
 
   /// Returns the names of the folders in a folder, which must exist.
   static func folders(in path: String) throws -> [String] {
@@ -49,6 +52,13 @@ enum Repository {
   }
 
   private static func swiftFile(_ url: URL) throws -> SwiftFile {
+    if let file = parsed.withLock({ $0[url] }) { return file }
+    let file = try parse(url)
+    parsed.withLock { $0[url] = file }
+    return file
+  }
+
+  private static func parse(_ url: URL) throws -> SwiftFile {
     let text = try String(contentsOf: url, encoding: .utf8)
     let lines = text.split(separator: "\n", omittingEmptySubsequences: false).enumerated()
       .map { (number: $0.offset + 1, line: $0.element.trimmingCharacters(in: .whitespaces)) }
