@@ -19,6 +19,14 @@ SIMULATE_TESTS = f"{INTEGRATION}/tools/test_simulate.py"
 CORE_FOLDERS = ("store", "api", "controllers")
 # In these folders, tests with real nodes build machines that have the default timeouts, and fill two cores.
 MACHINE_FOLDERS = ("machines", "network")
+# In these files of those folders, CI's tests have one master and lose no machine, so a busy host only slows them.
+SINGLE_MASTER_FILES = (
+    "test_cloud_provider.py",
+    "test_machine_addons.py",
+    "test_machine_life.py",
+    "test_machine_runtime.py",
+    "test_support_bundle.py",
+)
 # Not `swift test`, which locks .build and plans the build again each time.
 SWIFT_TESTS = [str(ROOT / ".build/debug/ternPackageTests.xctest"), "--testing-library", "swift-testing"]
 DEBUG_TERN = os.environ.get("TERN") or str(ROOT / ".build/debug/tern")
@@ -148,6 +156,8 @@ def integration_tests(
         return inside, [file for file in files if file not in inside]
 
     (core, others), (machines, containers) = split(CORE_FOLDERS), split(MACHINE_FOLDERS)
+    single = [file for file in machines if Path(file).name in SINGLE_MASTER_FILES]
+    machines = [file for file in machines if file not in single]
     # By file, because the tests of a file share a cluster. A worker waits half of its time, so there are more
     # workers than cores.
     workers = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)) + 1, 4)), "--dist", "loadfile"]
@@ -157,6 +167,7 @@ def integration_tests(
         # In one process, because they share one cluster.
         ("nodes:containers", containers, "real_nodes and not failover", RELAXED),
         ("integration:others", [*workers, *others] if others else [], plain, RELAXED),
+        ("nodes:single-master", single, "real_nodes and not failover", RELAXED),
         ("nodes:machines", machines, "real_nodes and not failover", None),
         ("failover", files, "failover", None),
     ]
@@ -196,7 +207,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     else:
         files.remove(SIMULATE_TESTS)
         integration = integration_tests(files, [], "not slow", is_filtered=False)
-    core, containers, others, *alone = integration
+    core, containers, others, single_master, *alone = integration
     usual = [
         debug_build("build", ["ternPackageTests", "tern"]),
         TOOLS,
@@ -212,6 +223,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         Stage("library", [["python3", "scripts/testing/library_example.py"]], is_build=True),
         containers,
         compatibility_tests(),
+        single_master,
         others,
         *short_fault_tests(arguments),
         *alone,

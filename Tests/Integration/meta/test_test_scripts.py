@@ -113,7 +113,13 @@ def test_a_named_binary_is_tested_without_a_build(monkeypatch, binary, builds):
     monkeypatch.setenv("TERN", binary)
     importlib.reload(stages)
 
-    assert selected("nodes") == [*builds, "tools", "nodes:containers", "nodes:machines"]
+    assert selected("nodes") == [
+        *builds,
+        "tools",
+        "nodes:containers",
+        "nodes:single-master",
+        "nodes:machines",
+    ]
 
 
 def test_ci_runs_make_test_and_every_kind_of_check_on_the_debug_build():
