@@ -19,7 +19,7 @@ SIMULATE_TESTS = f"{INTEGRATION}/tools/test_simulate.py"
 CORE_FOLDERS = ("store", "api", "controllers")
 # In these folders, tests with real nodes build machines that have the default timeouts, and fill two cores.
 MACHINE_FOLDERS = ("machines", "network")
-# In these files of those folders, CI's tests have one master and lose no machine, so a busy host only slows them.
+# CI's tests in these files have one master and lose no machine, so a busy host only slows them.
 SINGLE_MASTER_FILES = (
     "test_cloud_provider.py",
     "test_machine_addons.py",
