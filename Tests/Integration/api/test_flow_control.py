@@ -286,7 +286,10 @@ def test_openapi_documents_are_built_off_the_event_loops(kube, client):
 
 
 @contextlib.contextmanager
-def mostly_on_workers(kube):
+def mostly_on_workers(kube, client):
+    """The loops also do the client's handshake and apply earlier writes, so those come first."""
+    client.read("/livez")
+    kube.barrier()
     server = kube.replicas[0]
     loops, workers = cpu_time(server, "NIO-ELT"), cpu_time(server, "TP-")
     yield
@@ -295,16 +298,17 @@ def mostly_on_workers(kube):
 
 def test_a_large_object_is_handled_off_the_event_loops(kube, client):
     policies = "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies"
-    blocks = [{"ipBlock": {"cidr": f"10.0.{n >> 8}.{n & 255}/32"}} for n in range(5000)]
+    blocks = [{"ipBlock": {"cidr": f"10.0.{n >> 8}.{n & 255}/32"}} for n in range(20_000)]
 
-    with mostly_on_workers(kube):
+    with mostly_on_workers(kube, client):
         client.create(policies, "large", spec={"podSelector": {}, "ingress": [{"from": blocks}]})
-    with mostly_on_workers(kube):
+    with mostly_on_workers(kube, client):
         client.done("PATCH", f"{policies}/large", {"metadata": {"labels": {"seen": "yes"}}})
-    with mostly_on_workers(kube):
-        response = get(kube, "reader", f"{policies}/large?pretty=true", {"Accept-Encoding": "gzip"})
+    with mostly_on_workers(kube, client):
+        client.connection.request("GET", f"{policies}/large?pretty=true", headers={"Accept-Encoding": "gzip"})
+        content = client.connection.getresponse().read()
 
-    assert json.loads(gzip.decompress(response.content))["spec"]["ingress"] == [{"from": blocks}]
+    assert json.loads(gzip.decompress(content))["spec"]["ingress"] == [{"from": blocks}]
 
 
 def test_patterns_are_compiled_off_the_event_loops(kube, client):
@@ -318,7 +322,7 @@ def test_patterns_are_compiled_off_the_event_loops(kube, client):
         "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}],
     }
 
-    with mostly_on_workers(kube):
+    with mostly_on_workers(kube, client):
         client.create(f"{CRDS}?dryRun=All", "notes.example.com", spec=spec)
 
 
