@@ -1,7 +1,7 @@
 """Runs stages side by side, as far as they tolerate each other, and reports on them.
 
-Two stages run at normal priority, and two more at idle priority. Those get only the CPU time that the others
-leave, which suits work that needs no real time. A compiler's writes and memory traffic delay servers even at
+Two places are for stages at normal priority, and two more for idle priority. Those get only the CPU time that the
+others leave, which suits work that needs no real time. A compiler's writes and memory traffic delay servers even at
 idle priority, so stages that run in real time begin only when all builds have ended.
 """
 
@@ -25,7 +25,7 @@ REFERENCE_DATA = reference_folder()
 # The reason that tests give when they lack upstream's reference data.
 NO_REFERENCE_DATA = "no reference data"
 # For each of the two priorities.
-STAGES_AT_ONCE = 2
+PLACES = 2
 # Of a stage that passed while another one's output was shown.
 SHOWN_LINES = 45
 # Of a stage's failed tests, in the summary.
@@ -45,6 +45,8 @@ class Stage:
     is_real_time: bool = False
     # Real-time stages of one group may run beside each other. One without a group runs alone.
     group: str | None = None
+    # Of the PLACES. One that mostly waits takes less than a whole one.
+    places: float = 1
     # Stages that are selected with this one, and that must pass first.
     needs: Sequence[str] = ()
     # Stages that must end first if they are selected.
@@ -231,7 +233,8 @@ class Runner:
                 self.results[stage.name] = Result(f"not run without {failed[0]}")
                 continue
             peers = [run.stage for run in self.running if run.stage.is_idle == stage.is_idle]
-            if len(peers) < STAGES_AT_ONCE and all(map(stage.may_run_beside, peers)):
+            has_place = stage.places + sum(peer.places for peer in peers) <= PLACES
+            if has_place and all(map(stage.may_run_beside, peers)):
                 self.waiting.remove(stage)
                 self.running.append(Run(stage))
 

@@ -17,7 +17,7 @@ INTEGRATION = "Tests/Integration"
 SIMULATE_TESTS = f"{INTEGRATION}/tools/test_simulate.py"
 # The folders of Tests/Integration that `make test` runs.
 CORE_FOLDERS = ("store", "api", "controllers")
-# In these folders, tests with real nodes build machines that have the default timeouts, and fill two cores.
+# In these folders, tests with real nodes build machines that have the default timeouts, and need a core.
 MACHINE_FOLDERS = ("machines", "network")
 # CI's tests in these files have one master and lose no machine, so a busy host only slows them.
 SINGLE_MASTER_FILES = (
@@ -39,6 +39,8 @@ FAULTS_TERN = str(ROOT / ".build/faults/release/tern-store")
 WARNINGS_AS_ERRORS = os.environ.get("TERN_WARNINGS_AS_ERRORS")
 # The group of stages whose servers have long timeouts. Only root's tests have a network for each process.
 RELAXED = "relaxed" if os.geteuid() == 0 else None
+# The group of stages that have short timers, but mostly wait, so that together they do not fill two cores.
+LIGHT = "light"
 # CI's share of the store's fault tests, as terms of pytest's `-k`: about one for each part of a member, and
 # one for each kind of fault. `make test-deep` runs them all.
 SHORT_FAILPOINTS = (
@@ -137,7 +139,8 @@ def unit_tests(modules: frozenset[str] | None = None) -> list[Stage]:
             [[*SWIFT_TESTS, *options]],
             is_idle=name == "unit",
             is_real_time=name != "unit",
-            group="unit-serial",
+            group=LIGHT,
+            places=1 if name == "unit" else 0.5,
             needs=["build", "tools"],
             count=count_swift,
         )
@@ -168,7 +171,7 @@ def integration_tests(
         ("nodes:containers", containers, "real_nodes and not failover", RELAXED),
         ("integration:others", [*workers, *others] if others else [], plain, RELAXED),
         ("nodes:single-master", single, "real_nodes and not failover", RELAXED),
-        ("nodes:machines", machines, "real_nodes and not failover", None),
+        ("nodes:machines", machines, "real_nodes and not failover", LIGHT),
         ("failover", files, "failover", None),
     ]
     stages = [

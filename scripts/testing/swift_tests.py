@@ -79,7 +79,7 @@ PURE_MODULES = frozenset(
     }
 )
 
-# The serial tests run as two processes, and the second has these folders of Tests. The other tests with real
+# The serial tests run as two processes, and the second has these folders of Tests. Most other tests with real
 # timers wait for both, so both should take equally long. Modules that share a range of ports, or the
 # machine's cgroups, must stay in one process.
 SECOND_PROCESS = ("Store", "Node", "Machine", "PowerLoss")

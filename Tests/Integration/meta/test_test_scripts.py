@@ -223,6 +223,14 @@ def test_stages_of_one_group_run_at_once(run):
     assert run(meet("a", "b"), meet("b", "a")) == (True, {})
 
 
+def test_two_stages_that_mostly_wait_share_a_place(run):
+    def meet(own, places):
+        script = f"touch {own}; until test -e a -a -e b -a -e c; do sleep 0.1; done"
+        return Stage(own, [["timeout", "60", "sh", "-c", script]], places=places)
+
+    assert run(meet("a", 0.5), meet("b", 0.5), meet("c", 1)) == (True, {})
+
+
 @pytest.mark.parametrize("is_ci", [False, True])
 def test_a_skip_fails_only_in_ci(run, is_ci):
     stage = Stage("tests", [["true"]], count=lambda _: Counts(passed=1, skips=("no helm",)))
