@@ -226,6 +226,37 @@ def test_a_dead_arbiter_is_replaced_by_another():
 
 
 @pytest.mark.slow
+def test_a_drained_master_takes_over_when_the_only_api_server_has_failed():
+    with MachineCluster(masters=2, arbiter=True) as cluster:
+        cluster.hosts.run(["master-1"], "tern drain master-2", timeout=600)
+        cluster.destroy("master-1")
+
+        cluster.hosts.run(["master-2"], "tern undrain", timeout=600)
+
+        cluster.kubectl("create configmap written")
+        assert not cluster.get("node master-2")["spec"].get("unschedulable")
+
+
+@pytest.mark.slow
+def test_an_arbiter_whose_certificates_have_expired_joins_again():
+    with MachineCluster(masters=2, arbiter=True, init_flags="--certificate-lifetime 120s") as cluster:
+        hosts, member = cluster.hosts, member_id(cluster, ARBITER)
+        hosts.run([ARBITER], "systemctl stop tern")
+        eventually(
+            lambda: re.search(r"tern-node/\S+ has expired", hosts.run([ARBITER], "tern certs || true")),
+            300,
+            interval=5,
+        )
+        hosts.run([ARBITER], "systemctl start tern")
+        assert ARBITER not in cluster.ready_nodes()
+
+        cluster.add_arbiter(ARBITER)
+
+        assert ARBITER in cluster.ready_nodes() and member_id(cluster, ARBITER) == member
+        eventually(lambda: TOLERANCE in hosts.run([ARBITER], "tern doctor || true"), 60, interval=2)
+
+
+@pytest.mark.slow
 def test_the_arbiters_data_outlives_both_masters():
     with MachineCluster(masters=2, arbiter=True) as cluster:
         hosts, home = cluster.hosts, lambda host: cluster.hosts.directory / host / "home"

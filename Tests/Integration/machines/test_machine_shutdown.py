@@ -1,10 +1,12 @@
 """`tern shutdown` on three masters and two nodes. The tests share a cluster, and each leaves it whole."""
 
 import json
+import re
 import time
 
 import pytest
 
+from cluster import ROOT
 from machine_cluster import ADMIN_KUBECONFIG
 from maintenance import annotations, deploy_application, pods, states, tern, until, wait_until_whole
 from powered_cluster import PoweredCluster
@@ -187,6 +189,16 @@ def test_all_masters_may_call_it_at_once_and_a_pod_that_hangs_delays_it_only_unt
     for command in commands:
         output = command.communicate(timeout=120)[0]
         assert command.returncode == 0, output
+    cluster.wait_until_off(cluster.machines)
+    assert sorted(cluster.asked("poweroff")) == sorted(cluster.machines)
+
+
+def test_the_manuals_command_for_a_ups_needs_no_terminal_and_no_environment(cluster):
+    page = (ROOT / "docs/operate/shutdown.md").read_text()
+    (command,) = re.findall(r'^SHUTDOWNCMD "/usr/bin/(.*)"$', page, re.MULTILINE)
+
+    cluster.hosts.run([FIRST], f"cd /; env -i PATH=$PATH setsid --wait sh -c '{command}' </dev/null")
+
     cluster.wait_until_off(cluster.machines)
     assert sorted(cluster.asked("poweroff")) == sorted(cluster.machines)
 
