@@ -1,8 +1,8 @@
 """Runs stages side by side, as far as they tolerate each other, and reports on them.
 
-Two places are for stages at normal priority, and two more for idle priority. Those get only the CPU time that the
-others leave, which suits work that needs no real time. A compiler's writes and memory traffic delay servers even at
-idle priority, so stages that run in real time begin only when all builds have ended.
+There are two places for stages at normal priority, and two more at idle priority. Those get only the CPU time
+that the others leave, which suits work that needs no real time. A compiler's writes and memory traffic delay
+servers even at idle priority, so stages that run in real time begin only when all builds have ended.
 """
 
 import contextlib
