@@ -10,10 +10,10 @@ private let own = ClusterSettings.Master(name: "master-1", address: IPAddress("1
 private let settings = ClusterSettings(name: "test", masters: [own])
 
 private func plan(_ operation: SetupRecord.Operation) -> SetupPlan {
-  SetupPlan(
+  let kinds: [SetupRecord.Operation: MachineConfiguration.Kind] = [.joinNode: .node, .joinArbiter: .arbiter]
+  return SetupPlan(
     operation: operation,
-    configuration: .init(
-      kind: operation == .joinNode ? .node : .master, name: own.name, address: own.address),
+    configuration: .init(kind: kinds[operation] ?? .master, name: own.name, address: own.address),
     settings: operation.isJoin ? nil : settings, pins: operation.isJoin ? ["pin"] : [])
 }
 
@@ -34,7 +34,9 @@ private func failure(_ body: () throws -> Any) -> String {
 }
 
 @Suite struct SetupPlanTests {
-  private static let operations: [SetupRecord.Operation] = [.create, .restore, .joinMaster, .joinNode]
+  private static let operations: [SetupRecord.Operation] = [
+    .create, .restore, .joinMaster, .joinArbiter, .joinNode,
+  ]
 
   @Test(arguments: operations)
   func `a bare machine is checked, and the setup recorded, before any change`(
@@ -91,6 +93,14 @@ private func failure(_ body: () throws -> Any) -> String {
     #expect(failure { try foreign.steps(from: finished(.joinNode)) }.contains("another CA"))
     #expect(failure { try foreign.steps(from: interrupted(.joinNode)) }.contains("another CA"))
     #expect(try plan(.joinMaster).steps(from: finished(.create)) == [.startService, .confirmMembership])
+  }
+
+  @Test func `an arbiter that joins again renews its certificate, and stays the same member`() throws {
+    let steps = try plan(.joinArbiter).steps(from: finished(.joinArbiter))
+
+    #expect(steps == [.requestCertificate, .restartService, .confirmMembership, .awaitNode])
+    #expect(
+      failure { try plan(.joinMaster).steps(from: finished(.joinArbiter)) }.contains("already the arbiter"))
   }
 
   @Test func `an interrupted init keeps its flags and its backup`() {
