@@ -51,6 +51,10 @@ def client(kube):
     return Client(kube.replicas[0])
 
 
+def as_user(user):
+    return {"Impersonate-User": user, "Impersonate-Group": "testers"}
+
+
 def begin(kube, user, method, path, headers=None):
     """Sends the head of a request. The small receive buffer makes a response wait for its reader."""
     connection = http.client.HTTPSConnection("127.0.0.1", kube.replicas[0].port, timeout=60)
@@ -59,9 +63,7 @@ def begin(kube, user, method, path, headers=None):
     plain.settimeout(60)
     plain.connect((connection.host, connection.port))
     connection.sock = administrator(kube.credentials).wrap_socket(plain, server_hostname=connection.host)
-    connection.request(
-        method, path, headers={"Impersonate-User": user, "Impersonate-Group": "testers", **(headers or {})}
-    )
+    connection.request(method, path, headers=as_user(user) | (headers or {}))
     return connection
 
 
@@ -268,23 +270,6 @@ def cpu_time(server, threads):
     return total
 
 
-def test_openapi_documents_are_built_off_the_event_loops(kube, client):
-    """On a loop, the documents for one `kubectl create` would keep all other clients waiting."""
-    server = kube.replicas[0]
-    loops, workers = cpu_time(server, "NIO-ELT"), cpu_time(server, "TP-")
-
-    index = get(kube, "reader", "/openapi/v3")
-    document = get(kube, "reader", "/openapi/v2", {"Accept-Encoding": "gzip"})
-
-    assert cpu_time(server, "TP-") - workers > cpu_time(server, "NIO-ELT") - loops > 0
-    assert "api/v1" in json.loads(index.content)["paths"]
-    assert "io.k8s.api.core.v1.Pod" in json.loads(gzip.decompress(document.content))["definitions"]
-    # A stream would escape the limit on responses that wait for their clients.
-    assert document.headers["Content-Length"] == str(len(document.content))
-    assert get(kube, "reader", "/openapi/v2", {"If-None-Match": document.headers["ETag"]}).status == 304
-    eventually(lambda: metric(client, "current_executing_seats", "global-default") == 0)
-
-
 @contextlib.contextmanager
 def mostly_on_workers(kube, client):
     """The loops also do the client's handshake and apply earlier writes, so those come first."""
@@ -293,7 +278,27 @@ def mostly_on_workers(kube, client):
     server = kube.replicas[0]
     loops, workers = cpu_time(server, "NIO-ELT"), cpu_time(server, "TP-")
     yield
-    assert cpu_time(server, "TP-") - workers > cpu_time(server, "NIO-ELT") - loops
+    assert cpu_time(server, "TP-") - workers > cpu_time(server, "NIO-ELT") - loops > 0
+
+
+def test_openapi_documents_are_built_off_the_event_loops(kube, client):
+    """On a loop, the documents for one `kubectl create` would keep all other clients waiting."""
+
+    def read(path, headers):
+        client.connection.request("GET", path, headers=as_user("reader") | headers)
+        response = client.connection.getresponse()
+        response.content = response.read()
+        return response
+
+    with mostly_on_workers(kube, client):
+        index, document = read("/openapi/v3", {}), read("/openapi/v2", {"Accept-Encoding": "gzip"})
+
+    assert "api/v1" in json.loads(index.content)["paths"]
+    assert "io.k8s.api.core.v1.Pod" in json.loads(gzip.decompress(document.content))["definitions"]
+    # A stream would escape the limit on responses that wait for their clients.
+    assert document.headers["Content-Length"] == str(len(document.content))
+    assert get(kube, "reader", "/openapi/v2", {"If-None-Match": document.headers["ETag"]}).status == 304
+    eventually(lambda: metric(client, "current_executing_seats", "global-default") == 0)
 
 
 def test_a_large_object_is_handled_off_the_event_loops(kube, client):
