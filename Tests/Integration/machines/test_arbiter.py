@@ -77,7 +77,19 @@ def assert_replacement_waits_for_the_maintenance_lock(cluster):
     assert any(line.startswith("waiting for a reboot") for line in join.stdout)
     assert ARBITER in hosts.run(["master-1"], f"{ETCDCTL} member list")
     hosts.run(["master-1"], f"{ETCDCTL} del {lock}")
-    assert "and the arbiter is arbiter-2." in join.communicate(timeout=600)[0]
+    joined = join.communicate(timeout=600)[0]
+    assert "and the arbiter is arbiter-2. The cluster tolerates the failure of 1." in joined
+    eventually(lambda: TOLERANCE in hosts.run(["master-1"], "tern doctor || true"), 60, interval=2)
+
+
+def assert_a_drained_master_takes_over_from_the_only_api_server(cluster):
+    cluster.hosts.run(["master-1"], "tern drain master-2", timeout=600)
+    cluster.destroy("master-1")
+
+    cluster.hosts.run(["master-2"], "tern undrain", timeout=600)
+
+    cluster.kubectl("create configmap written")
+    assert not cluster.get("node master-2")["spec"].get("unschedulable")
 
 
 def test_two_masters_and_an_arbiter_outlive_either_kind_of_machine():
@@ -130,6 +142,7 @@ def test_two_masters_and_an_arbiter_outlive_either_kind_of_machine():
             eventually(lambda name=lost: silence(name) is None, 90, ignoring=(AssertionError,))
 
         assert_replacement_waits_for_the_maintenance_lock(cluster)
+        assert_a_drained_master_takes_over_from_the_only_api_server(cluster)
 
 
 @pytest.mark.slow
@@ -210,31 +223,6 @@ def test_an_arbiter_is_replaced_only_while_both_masters_run():
         hosts.run(["master-2"], "systemctl start tern")
         joined = hosts.run(["master-3"], command, timeout=600)
         assert "The masters are master-1, master-2, master-3." in joined
-
-
-@pytest.mark.slow
-def test_a_dead_arbiter_is_replaced_by_another():
-    with MachineCluster(masters=2, arbiter=True) as cluster:
-        cluster.destroy(ARBITER)
-
-        joined = cluster.add_arbiter("arbiter-2", flags=f"--replace {ARBITER}")
-
-        assert "and the arbiter is arbiter-2. The cluster tolerates the failure of 1." in joined
-        eventually(
-            lambda: TOLERANCE in cluster.hosts.run(["master-1"], "tern doctor || true"), 60, interval=2
-        )
-
-
-@pytest.mark.slow
-def test_a_drained_master_takes_over_when_the_only_api_server_has_failed():
-    with MachineCluster(masters=2, arbiter=True) as cluster:
-        cluster.hosts.run(["master-1"], "tern drain master-2", timeout=600)
-        cluster.destroy("master-1")
-
-        cluster.hosts.run(["master-2"], "tern undrain", timeout=600)
-
-        cluster.kubectl("create configmap written")
-        assert not cluster.get("node master-2")["spec"].get("unschedulable")
 
 
 @pytest.mark.slow
