@@ -15,6 +15,7 @@ def pytest_configure(config):
     config.addinivalue_line("markers", "failover: has the 100 ms election timeout, so no other test runs beside it")
     config.addinivalue_line("markers", "tern: says what Tern does where etcd does otherwise")
     config.addinivalue_line("markers", "real_nodes: runs containers, which needs root")
+    config.addinivalue_line("markers", "single_master: loses no machine, so a busy host only slows it")
 
 
 # Before -m looks at the markers.

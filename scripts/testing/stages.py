@@ -19,14 +19,6 @@ SIMULATE_TESTS = f"{INTEGRATION}/tools/test_simulate.py"
 CORE_FOLDERS = ("store", "api", "controllers")
 # In these folders, tests with real nodes build machines that have the default timeouts, and need a core.
 MACHINE_FOLDERS = ("machines", "network")
-# CI's tests in these files have one master and lose no machine, so a busy host only slows them.
-SINGLE_MASTER_FILES = (
-    "test_cloud_provider.py",
-    "test_machine_addons.py",
-    "test_machine_life.py",
-    "test_machine_runtime.py",
-    "test_support_bundle.py",
-)
 # Not `swift test`, which locks .build and plans the build again each time.
 SWIFT_TESTS = [str(ROOT / ".build/debug/ternPackageTests.xctest"), "--testing-library", "swift-testing"]
 DEBUG_TERN = os.environ.get("TERN") or str(ROOT / ".build/debug/tern")
@@ -159,19 +151,17 @@ def integration_tests(
         return inside, [file for file in files if file not in inside]
 
     (core, others), (machines, containers) = split(CORE_FOLDERS), split(MACHINE_FOLDERS)
-    single = [file for file in machines if Path(file).name in SINGLE_MASTER_FILES]
-    machines = [file for file in machines if file not in single]
     # By file, because the tests of a file share a cluster. A worker waits half of its time, so there are more
     # workers than cores.
     workers = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)) + 1, 4)), "--dist", "loadfile"]
-    plain = "not failover and not real_nodes"
+    plain, nodes = "not failover and not real_nodes", "real_nodes and not failover"
     parts = [
         ("integration:core", [*workers, *core] if core else [], plain, RELAXED),
         # In one process, because they share one cluster.
-        ("nodes:containers", containers, "real_nodes and not failover", RELAXED),
+        ("nodes:containers", containers, nodes, RELAXED),
         ("integration:others", [*workers, *others] if others else [], plain, RELAXED),
-        ("nodes:single-master", single, "real_nodes and not failover", RELAXED),
-        ("nodes:machines", machines, "real_nodes and not failover", LIGHT),
+        ("nodes:single-master", machines, f"{nodes} and single_master", RELAXED),
+        ("nodes:machines", machines, f"{nodes} and not single_master", LIGHT),
         ("failover", files, "failover", None),
     ]
     stages = [

@@ -79,6 +79,7 @@ def listen_on_the_providers_port(cluster):
         return socket.create_server(("10.0.0.11", 10258))
 
 
+@pytest.mark.single_master
 def test_init_leaves_the_nodes_their_addresses_the_names_and_the_port_to_the_provider():
     with MachineCluster(nodes=1, init_flags="--cloud-provider=external", floating=False) as cluster:
         eventually(lambda: holder(cluster, "tern-cloud-controller-manager"), 90, interval=0.5)

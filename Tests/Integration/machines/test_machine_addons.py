@@ -162,6 +162,7 @@ def stalled_api_server(cluster):
         cluster.hosts.run([FIRST], f"kill -CONT {server}")
 
 
+@pytest.mark.single_master
 class TestOneMachine:
     def test_a_file_becomes_an_application_on_the_machines_addresses(self, cluster):
         until(lambda: is_served(cluster, FIRST, 80) and is_served(cluster, PUBLIC, 80))

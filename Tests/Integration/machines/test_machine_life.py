@@ -14,7 +14,7 @@ from polling import eventually
 from procedures import scripts
 from released_binaries import install, next_release, version_of
 
-pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.real_nodes, pytest.mark.single_master, pytest.mark.timeout(900)]
 
 CONTAINERS = "ctr --namespace k8s.io tasks list | sort"
 TRACES = r"""

@@ -4,7 +4,7 @@ import pytest
 
 from namespace_hosts import Hosts
 
-pytestmark = pytest.mark.real_nodes
+pytestmark = [pytest.mark.real_nodes, pytest.mark.single_master]
 
 JOIN = (
     f"tern node --join 10.0.0.1:6443 --token abcdef.0123456789abcdef --ca-hash sha256:{'0' * 64} --join-only"

@@ -26,6 +26,7 @@ warning node: cannot reach https://me:hunter-user@proxy.example/hunter-path?a=hu
 """
 
 
+@pytest.mark.single_master
 def test_a_machine_that_runs_nothing_refuses_bad_labels_and_writes_a_bundle():
     with MachineCluster(masters=0, nodes=1) as cluster:
         join = f"tern join https://10.0.0.21:6443 --token abcdef.0123456789abcdef --ca-hash sha256:{'0' * 64}"

@@ -135,8 +135,15 @@ def test_each_integration_file_is_in_one_stage_for_each_kind_of_test():
     commands = [stage.commands[0] for stage in runner.select(stages.test([]), ["all"])]
     files = sorted(str(file.relative_to(ROOT)) for file in ROOT.glob("Tests/Integration/**/test_*.py"))
 
-    for kind in ("not failover and not real_nodes", "real_nodes and not failover", "failover"):
-        words = [word for command in commands if f"{kind} and (not slow)" in command for word in command]
+    selections = [command for command in commands if any("(not slow)" in word for word in command)]
+
+    def takes(command, markers):
+        """An expression of markers is also one of Python."""
+        values = {name: name in markers for name in ("slow", "failover", "real_nodes", "single_master")}
+        return eval(next(word for word in command if "(not slow)" in word), values)
+
+    for markers in set(), {"real_nodes"}, {"real_nodes", "single_master"}, {"real_nodes", "failover"}:
+        words = [word for command in selections if takes(command, markers) for word in command]
         assert sorted([stages.SIMULATE_TESTS, *(word for word in words if word.endswith(".py"))]) == files
 
 
