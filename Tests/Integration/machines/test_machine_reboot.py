@@ -138,12 +138,13 @@ def test_a_full_disk_is_refused_beforehand_and_stops_the_round_afterwards(cluste
     wait_until_whole(cluster)
 
     cluster.at_boot["master-2"] = FILL_DISK
-    report = tern(cluster, "master-3", "reboot master-2 master-3")
-    assert "master-2 has booted, but its disk is full" in report["error"]
-    assert (cluster.asked("reboot"), cordoned(cluster)) == (["master-2"], ["master-2"])
-    cluster.hosts.run(["master-2"], REPAIR_DISK)
+    with serving(cluster):
+        report = tern(cluster, "master-3", "reboot master-2 master-3")
+        assert "master-2 has booted, but its disk is full" in report["error"]
+        assert (cluster.asked("reboot"), cordoned(cluster)) == (["master-2"], ["master-2"])
+        cluster.hosts.run(["master-2"], REPAIR_DISK)
 
-    assert set(states(tern(cluster, FIRST, "reboot master-2 master-3")).values()) == {"done"}
+        assert set(states(tern(cluster, FIRST, "reboot master-2 master-3")).values()) == {"done"}
     assert cluster.asked("reboot") == ["master-2", "master-3"]
 
 
