@@ -11,6 +11,7 @@ import http.client
 import json
 import re
 import shutil
+import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -32,6 +33,9 @@ DATA, NODE = "/var/lib/tern", "node-1"
 PODS = "/api/v1/namespaces/default/pods"
 # In seconds, for a new pod to start and to serve. A node that stays with a sick API server never gets there.
 REPLACEMENT = 30
+# `ServerTimes.sharedCause`, in seconds: for so long after one API server was unfit, another keeps its watches
+# for the timeout when it becomes unfit.
+SHARED_CAUSE_MEMORY, SHARED_CAUSE_TIMEOUT = 30, 10
 
 
 class MasterDisk(Disk):
@@ -139,6 +143,8 @@ class MasterTestbed(ObservedTestbed):
         ]
         self.api = API(*API_ADDRESS, administrator(keys / "kubernetes"))
         self.service = deploy_service(machines.hosts, "master-1")
+        # In seconds, between the recovery from the last trial and the next.
+        self.pause = 0
 
     def server_of_proxy(self) -> Master | None:
         sockets = self.machines.hosts.run([NODE], "ss -Htnp state established dport = :6443")
@@ -174,6 +180,8 @@ class MasterTestbed(ObservedTestbed):
             return all(server.call("GET", "/readyz")[0] == http.HTTPStatus.OK for server in servers)
 
         eventually(are_ready, 120, "all API servers are ready", interval=0.2, ignoring=FAILURES)
+        time.sleep(self.pause)
+        self.pause = SHARED_CAUSE_MEMORY
         eventually(self.serving_pod, 120, "the Service responds", ignoring=FAILURES)
         clients = Clients()
         kept = stack.enter_context(contextlib.closing(KeptConnections(self.api, count=6)))

@@ -139,10 +139,17 @@ def misdiagnoses_without_quorum(testbed: ObservedTestbed, host: Host) -> Iterato
                     yield f"{each.tool} exits with 0 although no write succeeds: {each.statements}"
 
 
-def play(testbed: ObservedTestbed, sickness: Sickness, role: str, loses_quorum: bool = False) -> Outcome:
+def play(
+    testbed: ObservedTestbed,
+    sickness: Sickness,
+    role: str,
+    loses_quorum: bool = False,
+    catch_up: int = WINDOW,
+) -> Outcome:
     """Asserts that the sickness took hold, and that the member serves again after the cure.
 
     With `loses_quorum`, a second member is killed for a while after the clients have finished.
+    The watches get `catch_up` seconds after the last write.
     """
     outcome = Outcome()
     with contextlib.ExitStack() as stack:
@@ -160,7 +167,7 @@ def play(testbed: ObservedTestbed, sickness: Sickness, role: str, loses_quorum: 
             time.sleep(max(0, end - time.monotonic()))
             clients.stop_writing()
             with contextlib.suppress(WaitTimeoutError):
-                eventually(lambda: not clients.behind(), WINDOW)
+                eventually(lambda: not clients.behind(), catch_up)
             outcome.behind += clients.behind()
             stack.close()
             outcome.misdiagnoses += misdiagnoses(testbed, sickness, host)

@@ -35,3 +35,14 @@ def test_an_application_outlives_a_sick_master(masters, tell, name, role):
 
     tell(f"{len(outcome.failures)} of {outcome.calls} calls failed")
     assert not outcome.violations, outcome.report()
+
+
+@pytest.mark.slow
+def test_a_master_that_is_sick_just_after_another_gives_its_watches_up_later(masters):
+    play(masters, SICKNESSES["dead"], "leader")
+    masters.pause = 0
+
+    # The node's proxy has left the first master, so this is another.
+    outcome = play(masters, SICKNESSES["dead"], "follower", catch_up=sick_masters.SHARED_CAUSE_TIMEOUT)
+
+    assert not outcome.violations, outcome.report()
