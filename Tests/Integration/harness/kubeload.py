@@ -43,7 +43,7 @@ class Api:
                 # Closed while nothing was asked; http.client doesn't look.
                 self.connection.close()
             if self.connection and time.monotonic() - self.last_used > 0.2:
-                # A replica that stops closes those that are idle for 250 ms, and in HTTP/1.1 it can't say so first.
+                # A replica that stops closes those that are idle for 700 ms, and in HTTP/1.1 it can't say so first.
                 self.connection.close()
             self.last_used = time.monotonic()
             if self.connection is None:

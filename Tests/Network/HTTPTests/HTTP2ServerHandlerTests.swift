@@ -25,13 +25,8 @@ import Testing
   }
 
   @Test func `bytes that are read while an error is being sent are dropped`() throws {
-    let (channel, socket, limits) = (EmbeddedChannel(), ReadWithinFlush(), WebServer.Limits())
-    let info = ServerConnectionInfo(
-      deadlines: Deadlines(channel.eventLoop), executor: LoopTaskExecutor(channel.eventLoop),
-      handler: { _ in .full(status: 200, headers: WebHeaders(), body: []) }, limits: limits,
-      account: BufferAccount(BufferBudget(limits), channel: channel), slot: nil, secure: false,
-      clientCertificates: [], remoteAddress: "")
-    try channel.pipeline.syncOperations.addHandlers(socket, HTTP2ServerHandler(info))
+    let (channel, socket) = (EmbeddedChannel(), ReadWithinFlush())
+    try channel.pipeline.syncOperations.addHandlers(socket, HTTP2ServerHandler(.plain(on: channel)))
     var input = ByteBuffer(string: "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
     input.writeFrameHeader(.settings, stream: 0, length: 0)
     // DATA must name a stream, so this is a connection error.

@@ -140,17 +140,12 @@ final class RawSocket: Sendable {
 
   /// - Parameter milliseconds: How long a read waits.
   init(_ port: Int, timeout milliseconds: Int = 20_000) {
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = in_port_t(port).bigEndian
-    address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
+    guard let address = try? SocketAddress(ipAddress: "127.0.0.1", port: port) else {
+      preconditionFailure("\(port) is no port")
+    }
     var limit = timeval(tv_sec: milliseconds / 1000, tv_usec: milliseconds % 1000 * 1000)
     setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
-    _ = withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
-      }
-    }
+    _ = address.withSockAddr { connect(descriptor, $0, socklen_t($1)) }
   }
 
   deinit { close(descriptor) }

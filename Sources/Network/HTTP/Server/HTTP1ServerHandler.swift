@@ -21,6 +21,10 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
   private static let maxDiscardedBytes = 256 << 10
   /// Above this many bytes of pipelined requests, reading pauses.
   private static let maxPipelinedBytes = 64 << 10
+  /// How long a connection that drains stays open without a request. HTTP/1.1 cannot announce that close, so a request
+  /// that crosses it fails (RFC 9112, section 9.5). This is well above the pause of a busy client, and short enough
+  /// not to hold up a stop.
+  private static let drainTimeout = TimeAmount.milliseconds(700)
 
   private let info: ServerConnectionInfo
   private let parser: HTTP1Parser
@@ -34,8 +38,7 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
   private var owesContinue = false
   private var isChunking = false
   private var hasSentHead = false
-  /// Set while it drains: how long the connection stays open without a request.
-  private var drainTimeout: TimeAmount?
+  private var isDraining = false
   private var isHeld = false
   private var isReadHeld = false
   private var isProcessing = false
@@ -122,7 +125,7 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     switch event {
     case WebDrain.announce, WebDrain.release:
-      drainTimeout = .milliseconds(event as? WebDrain == .release ? 700 : 250)
+      isDraining = true
       closeWhenQuiet()
     case WebDrain.closeNow: context.close(promise: nil)
     default: break
@@ -133,9 +136,9 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
   /// The client may be sending its next request right now. That request is still served, and its response
   /// announces the close.
   private func closeWhenQuiet() {
-    guard current == nil, let drainTimeout, let context else { return }
+    guard current == nil, isDraining, let context else { return }
     let since = waitingSince
-    _ = context.eventLoop.assumeIsolated().scheduleTask(in: drainTimeout) {
+    _ = context.eventLoop.assumeIsolated().scheduleTask(in: Self.drainTimeout) {
       if self.current == nil, self.waitingSince == since { self.close() }
     }
   }
@@ -302,7 +305,7 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
     guard exchange === current, let context else { return }
     hasSentHead = true
     // Without 100 (Continue), the client may or may not send its body, so the next request cannot be found.
-    if drainTimeout != nil || owesContinue || bodyBytesLeft > Self.maxDiscardedBytes { keepsAlive = false }
+    if isDraining || owesContinue || bodyBytesLeft > Self.maxDiscardedBytes { keepsAlive = false }
     isChunking = false
     if framing == .stream, headers["content-length"] == nil {
       isChunking = isVersion11

@@ -9,7 +9,7 @@ package import TLS
 enum WebDrain: Sendable {
   /// What was asked is answered, and then the connection closes.
   case announce
-  /// The same from a server that goes on, and so can wait longer for a request that is on its way.
+  /// The same from a server that goes on, and so can wait longer for a handshake.
   case release
   case closeNow
 }
