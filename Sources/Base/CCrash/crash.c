@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "tern_crash.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <signal.h>
@@ -61,6 +62,15 @@ static void leave_note(const char *text, size_t length) {
     close(directory);
 }
 
+// This can be the cause of a crash: when tasks wait for a thread, libdispatch opens its threads' files in /proc, and
+// traps if it cannot.
+static int lacks_descriptors(void) {
+    int file = open("/", O_PATH | O_CLOEXEC);
+    if (file < 0) return errno == EMFILE || errno == ENFILE;
+    close(file);
+    return 0;
+}
+
 // A second signal that ends the process, by its default action, whoever had another in mind for it.
 static void limit_time(void) {
     struct sigaction action;
@@ -89,6 +99,12 @@ static void handle_crash(int number, siginfo_t *info, void *context) {
         if (info->si_code > 0 && number != SIGABRT && number != SIGTRAP) {
             at = add_text(at, end, " at address 0x");
             at = add_number(at, end, (uint64_t)(uintptr_t)info->si_addr, 16);
+        }
+        if (lacks_descriptors()) {
+            at = add_text(at, end, ", with too many open files. ");
+            at = add_text(at, end, "Raise the limit (`ulimit -n`, LimitNOFILE or fs.file-max)");
+            // The note needs a descriptor.
+            close(STDIN_FILENO);
         }
         at = add_text(at, end, "\n");
         leave_note(text, (size_t)(at - text));
