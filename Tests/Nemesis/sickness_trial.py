@@ -105,10 +105,11 @@ class ObservedTestbed(Testbed):
         return []
 
 
-def misdiagnoses(testbed: ObservedTestbed, sickness: Sickness, host: Host) -> Iterator[str]:
+def misdiagnoses(testbed: ObservedTestbed, sickness: Sickness, host: Host, pid: int | None) -> Iterator[str]:
     """The tools have to name each member through which no write succeeds.
 
     That need not be the afflicted one: a lost link harms whichever of its ends does not lead.
+    `pid` is the process that was afflicted.
     """
     with concurrent.futures.ThreadPoolExecutor(len(testbed.hosts)) as pool:
         results = list(pool.map(lambda each: testbed.takes_writes([each], 2), testbed.hosts))
@@ -124,7 +125,11 @@ def misdiagnoses(testbed: ObservedTestbed, sickness: Sickness, host: Host) -> It
         if not diagnosis.names(unable[0], sickness.cause):
             yield f"{diagnosis.tool} lacks '{sickness.cause}' for {unable[0].name}: {diagnosis.statements}"
     if cause := sickness.local_cause:
-        for diagnosis in testbed.diagnose_locally(host):
+        diagnoses = testbed.diagnose_locally(host)
+        # The cause has ended with the process, even if its successor does not serve yet.
+        if sickness.may_recover and host.pid() != pid:
+            return
+        for diagnosis in diagnoses:
             if not any(re.search(cause, each) for each in diagnosis.statements):
                 yield f"{diagnosis.tool} on {host.name} lacks '{cause}': {diagnosis.statements}"
 
@@ -156,7 +161,7 @@ def play(
         clients = testbed.start_clients(stack)
         eventually(lambda: all(each.has_events() for each in clients.watches), 60, "all watches have events")
         host = testbed.choose(role)
-        start = len(host.log())
+        start, pid = len(host.log()), host.pid()
         with sickness.afflict(testbed, host) as onset:
             # These are the durations of the experiment, and no waits for a condition.
             time.sleep(max(0, onset + GRACE - time.monotonic()))
@@ -170,7 +175,7 @@ def play(
                 eventually(lambda: not clients.behind(), catch_up)
             outcome.behind += clients.behind()
             stack.close()
-            outcome.misdiagnoses += misdiagnoses(testbed, sickness, host)
+            outcome.misdiagnoses += misdiagnoses(testbed, sickness, host, pid)
             outcome.log = host.log()[start:]
             if loses_quorum:
                 outcome.misdiagnoses += misdiagnoses_without_quorum(testbed, host)
