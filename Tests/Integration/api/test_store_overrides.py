@@ -66,7 +66,7 @@ def test_each_store_holds_its_resource_and_only_that_of_the_events_may_fail(tmp_
             api.create(MAPS, "without-events")
             assert server.is_ready()
             eventually(
-                lambda: "no quorum" in api.send("GET", f"{EVENTS}/e")["body"]["message"],
+                lambda: "only member" in api.send("GET", f"{EVENTS}/e")["body"]["message"],
                 60,
                 "the outage is named",
             )

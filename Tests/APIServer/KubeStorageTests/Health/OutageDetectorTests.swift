@@ -41,4 +41,19 @@ import Testing
     #expect(cause?.hasPrefix("the store has no quorum: 2 of 3 members cannot be reached (m0, m2)") == true)
     #expect(afterwards == nil)
   }
+
+  @Test(
+    arguments: [(.down, "cannot be reached"), (.responding, "has served no read for 45 s")]
+      as [(OutageDetector.MemberStatus, String)])
+  func `a server that uses one member blames only that member`(
+    status: OutageDetector.MemberStatus, problem: String
+  ) {
+    var detector = OutageDetector()
+    _ = detector.readFailed(members: members([status]), now: start)
+
+    let cause = detector.readFailed(members: members([status]), now: start + .seconds(45))
+
+    #expect(
+      cause?.hasPrefix("m0, the only member of the store that this API server uses, \(problem)") == true)
+  }
 }

@@ -34,13 +34,24 @@ package struct OutageDetector: Sendable {
     let missing = members.filter { $0.status != .responding }
     guard missing.count * 2 >= members.count else {
       guard elapsed >= Self.withMajority else { return nil }
+      if members.count == 1 {
+        return Self.cause(
+          onlyMember: members[0].endpoint, "has served no read for \(elapsed.components.seconds) s")
+      }
       return
         "the store has had no working leader for \(elapsed.components.seconds) s, although a majority of its "
         + "members responds; check their logs and the network between them"
     }
     let hasEvidence = members.contains { $0.status != .silent }
     guard elapsed >= (hasEvidence ? Self.withoutMajority : Self.withoutEvidence) else { return nil }
+    if members.count == 1 { return Self.cause(onlyMember: members[0].endpoint, "cannot be reached") }
     return "the store has no quorum: \(missing.count) of \(members.count) members cannot be reached "
       + "(\(missing.map(\.endpoint).joined(separator: ", "))); start them, or check with `tern status`"
+  }
+
+  /// A master's API server uses only that master's member, and so cannot tell how many others are running.
+  private static func cause(onlyMember endpoint: String, _ problem: String) -> String {
+    "\(endpoint), the only member of the store that this API server uses, \(problem); "
+      + "`tern status` shows all members, and whether they have a quorum"
   }
 }
